@@ -104,22 +104,12 @@ calls_repeat(struct calls *calls, const char *node)
 	return start(calls, call);
 }
 
-static bool
-is_any_running(const struct calls *calls)
-{
-	FOR_EACH_IN (call, calls)
-		if (call->transfer.running)
-			return true;
-	return false;
-}
-
 /* Advances the calls as far as possible without blocking. */
 static void
 advance(struct calls *calls)
 {
-	int running;
-
-	if (calls->multi && curl_multi_perform(calls->multi, &running) == CURLM_OK)
+	if (calls->multi &&
+	    curl_multi_perform(calls->multi, &calls->running) == CURLM_OK)
 		while (transfer_next(calls->multi))
 			continue;
 }
@@ -131,7 +121,7 @@ advance(struct calls *calls)
 static bool
 pause_for(struct calls *calls, clock_ms_t deadline)
 {
-	return is_any_running(calls) && clock_left(deadline) &&
+	return calls->running && clock_left(deadline) &&
 	       curl_multi_poll(calls->multi, NULL, 0, clock_left(deadline), NULL) ==
 		   CURLM_OK;
 }

@@ -31,6 +31,7 @@ struct calls {
 	/* There is one call for each node, and one to a node of HAProxy's choice. */
 	struct call at[NODES_MAX + 1];
 	size_t count;
+	int running; /* how many of them libcurl last reported as unfinished */
 };
 
 /* Starts a GET of the path, with a session of that node or with NULL. */
