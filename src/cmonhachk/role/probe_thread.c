@@ -136,6 +136,9 @@ probe_thread_request(struct probe_thread *probe_thread)
 void
 probe_thread_repeat(struct probe_thread *probe_thread, bool repeat)
 {
+	/* No other thread writes it, so it can be read without the mutex. */
+	if (probe_thread->repeats == repeat)
+		return;
 	pthread_mutex_lock(&probe_thread->mutex);
 	probe_thread->repeats = repeat;
 	pthread_mutex_unlock(&probe_thread->mutex);

@@ -125,14 +125,6 @@ responder_update_verdict(struct responder *responder)
 	read_verdict(responder);
 }
 
-void
-responder_follow(struct responder *responder, bool follow)
-{
-	if (follow != responder->follows)
-		probe_thread_repeat(responder->probe_thread, follow);
-	responder->follows = follow;
-}
-
 /* A slow request has less time left than the round takes: what the rounds before have
  * found out of this node's controller is not said again. */
 static void

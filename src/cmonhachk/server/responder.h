@@ -16,7 +16,6 @@ struct responder {
 	bool resident;     /* else it is for one client, and logs nothing */
 	int verdict_ready; /* eventfd: responder_update_verdict() is due */
 	struct probe_thread *probe_thread;
-	bool follows;           /* the probe goes on without requests */
 	struct verdict verdict; /* the latest */
 	struct counters counters;
 	clock_ms_t refused_quiet_until; /* no refused client is logged before */
@@ -35,12 +34,6 @@ void responder_stop(struct responder *responder);
 
 /* Whether what the response needs is known and recent; if not, it is requested. */
 bool responder_has(struct responder *responder, enum route_need need);
-
-/*
- * Whether a change of the verdict must be noticed though nobody asks for one, since
- * clients await it.
- */
-void responder_follow(struct responder *responder, bool follow);
 
 /* To be called when `verdict_ready` can be read. */
 void responder_update_verdict(struct responder *responder);

@@ -14,6 +14,7 @@
 
 #include "base/loaded.h"
 #include "clustercontrol/timing.h"
+#include "role/probe_thread.h"
 #include "server/access.h"
 #include "server/responder.h"
 
@@ -363,7 +364,8 @@ prepare_turn(struct server *server)
 	}
 	while (server->used && server->clients[server->used - 1].phase == PHASE_FREE)
 		server->used--;
-	responder_follow(&server->responder, held);
+	/* Held clients await a change of the verdict, though nobody asks for one. */
+	probe_thread_repeat(server->responder.probe_thread, held);
 	server->fds[FD_LISTENER].fd = server->listener;
 	return next;
 }
