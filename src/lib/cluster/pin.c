@@ -6,6 +6,8 @@
 #include "base/text.h"
 #include "base/value.h"
 
+#define NO_PIN "is not the pin of a key"
+
 /* The last of 43 characters has four bits of the 32 bytes, and two that are 0. */
 static bool
 is_base64(const char *text)
@@ -21,31 +23,23 @@ is_base64(const char *text)
 const char *
 pins_parse(char *list, char pins[static PINS_LENGTH + 1])
 {
-	char parsed[PINS_LENGTH + 1] = "";
+	AUTO(text) parsed = {0};
 	const char *reason = NULL;
-	size_t length = 0;
 
 	FOR_EACH_WORD (item, list, LIST_SEPARATORS) {
-		size_t size = strlen(item);
+		const char *next = FORMAT("%s%s", parsed.length ? ";" : "", item);
+		bool has_prefix = starts_with(item, PIN_PREFIX);
 
-		if (!starts_with(item, PIN_PREFIX)) {
-			reason = "is not the pin of a key";
-			continue;
-		}
-		if (!is_base64(item + strlen(PIN_PREFIX)))
-			reason = "is not the pin of a key";
-		if (length + 1 + size > sizeof(parsed)) {
-			reason = reason ? reason : "has too many items";
-			continue;
-		}
-		if (length)
-			parsed[length++] = ';';
-		memcpy(parsed + length, item, size);
-		length += size;
+		if (!has_prefix || !is_base64(item + strlen(PIN_PREFIX)))
+			reason = NO_PIN;
+		if (has_prefix && parsed.length + strlen(next) <= PINS_LENGTH)
+			text_addf(&parsed, "%s", next);
+		else if (!reason)
+			reason = "has too many items";
 	}
-	if (!length)
-		return "is not the pin of a key";
-	memcpy(pins, parsed, sizeof(parsed));
+	if (!parsed.length)
+		return NO_PIN;
+	strcpy(pins, parsed.data);
 	return reason;
 }
 

@@ -25,6 +25,7 @@ static const struct {
     {PIN "," PIN "," PIN "," OTHER, NULL, PIN ";" PIN ";" PIN ";" OTHER},
     /* What fits is kept, for a file that is in force. */
     {PIN "," PIN "," PIN "," OTHER "," OTHER, MANY, PIN ";" PIN ";" PIN ";" OTHER},
+    {PIN "," PIN "," PIN "," OTHER "=", NO, PIN ";" PIN ";" PIN},
     {"", NO, ""},
     {PIN ",", NULL, PIN},
     {PIN ";" OTHER, NO, PIN ";" OTHER},
