@@ -56,21 +56,16 @@ read_attribute(const struct nlmsghdr *header, int type, void *value, size_t size
 		}
 }
 
-static struct listener *
-add_listener(struct listeners *listeners)
-{
-	listeners->at =
-	    grow_array(listeners->at, listeners->count, sizeof(*listeners->at));
-	return &listeners->at[listeners->count++];
-}
-
 static void
-parse_socket(const struct nlmsghdr *header, struct listener *listener)
+add_listener(struct listeners *listeners, const struct nlmsghdr *header)
 {
 	const struct inet_diag_msg *found = NLMSG_DATA(header);
 	struct prefix bound = {.address.family = found->idiag_family, .length = -1};
+	struct listener *listener;
 	__u8 v6_only = 0;
 
+	listeners->at = grow_array(listeners->at, listeners->count, sizeof(*listener));
+	listener = &listeners->at[listeners->count++];
 	memcpy(&bound.address.v6, found->id.idiag_src, sizeof(bound.address.v6));
 	prefix_unmap(&bound);
 	*listener = (struct listener){
@@ -115,7 +110,7 @@ read_reply(int fd, struct listeners *listeners)
 			if (header->nlmsg_len >=
 				NLMSG_LENGTH(sizeof(struct inet_diag_msg)) &&
 			    listeners->count < LISTENERS_MAX)
-				parse_socket(header, add_listener(listeners));
+				add_listener(listeners, header);
 		}
 	}
 }
@@ -201,19 +196,16 @@ listener_is_there(const struct address *address, int port)
 size_t
 listeners_count_services(const struct listeners *listeners, int port)
 {
-	const struct listener *at = listeners->at;
 	size_t count = 0;
 
-	for (size_t i = 0; i < listeners->count; i++) {
-		bool known = false;
+	FOR_EACH_IN (listener, listeners) {
+		const struct listener *first = listeners->at;
 
-		if (at[i].port != port)
+		if (listener->port != port)
 			continue;
-		for (size_t j = 0; j < i; j++)
-			if (at[j].port == port && at[j].group == at[i].group)
-				known = true;
-		if (!known)
-			count++;
+		while (first->port != port || first->group != listener->group)
+			first++;
+		count += first == listener;
 	}
 	return count;
 }

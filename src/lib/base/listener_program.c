@@ -37,20 +37,17 @@ add_program(struct program_list *list, const struct listener_program *program)
 static char *
 list_sockets(int port)
 {
-	AUTO_FREE char *filter = format_string("sport = :%d", port);
-
-	return process_read(ARGV("ss", "-Hltnpe", filter), SOCKETS_MS);
+	return process_read(
+	    ARGV("ss", "-Hltnpe", FORMAT("sport = :%d", port)), SOCKETS_MS);
 }
 
-/* `line` is that of the socket, up to `end`. A process that is gone holds nothing. */
+/* `line` is that of the socket. A process that is gone holds nothing. */
 static bool
-has_inherited(int pid, const char *line, const char *end)
+has_inherited(int pid, const char *line)
 {
 	int parent = (int)process_read_field("", pid, PROCESS_PARENT);
-	AUTO_FREE char *holder = format_string("\",pid=%d,", parent);
-	const char *found = strstr(line, holder);
 
-	return parent < 0 || (found && found < end);
+	return parent < 0 || strstr(line, FORMAT("\",pid=%d,", parent));
 }
 
 /* Those in `users:(("NAME",pid=PID,fd=FD),…) … ino:INODE …`; without them the user. */
@@ -59,17 +56,16 @@ add_programs(
     struct program_list *list, const struct listener *listener, const char *sockets)
 {
 	struct listener_program program = {.user = listener->user};
-	AUTO_FREE char *inode =
-	    format_string(" ino:%lu ", (unsigned long)listener->inode);
-	const char *end = strstr(sockets, inode), *line = end;
+	const char *end = strstr(sockets, FORMAT(" ino:%u ", listener->inode));
+	AUTO_FREE char *before =
+	    format_string("\n%.*s", end ? (int)(end - sockets) : 0, sockets);
+	const char *line = strrchr(before, '\n');
 	bool found = false;
 
-	while (line && line > sockets && line[-1] != '\n')
-		line--;
-	for (const char *at = line; at && (at = strstr(at, "(\"")) && at < end; at++)
+	for (const char *at = line; (at = strstr(at, "(\"")); at++)
 		if (sscanf(at, "(\"%63[^\"]\",pid=%d", program.name, &program.pid) ==
 		    2) {
-			program.inherited = has_inherited(program.pid, line, end);
+			program.inherited = has_inherited(program.pid, line);
 			add_program(list, &program);
 			found = true;
 		}
