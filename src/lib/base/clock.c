@@ -2,6 +2,7 @@
 
 #include <limits.h>
 #include <stdio.h>
+#include <string.h>
 #include <time.h>
 
 int64_t
@@ -47,15 +48,11 @@ clock_count_down(int *left, int milliseconds)
 const char *
 clock_stamp(char *buffer)
 {
-	struct timespec now;
-	struct tm utc;
-	size_t length;
+	int64_t now = clock_wall();
+	size_t length = strlen(clock_format_as(now / 1000, "%FT%T", buffer));
 
-	clock_gettime(CLOCK_REALTIME, &now);
-	gmtime_r(&now.tv_sec, &utc);
-	length = strftime(buffer, CLOCK_STAMP_MAX, "%Y-%m-%dT%H:%M:%S", &utc);
-	snprintf(buffer + length, CLOCK_STAMP_MAX - length, ".%03dZ",
-	    (int)(now.tv_nsec / 1000000) % 1000);
+	snprintf(
+	    buffer + length, CLOCK_STAMP_MAX - length, ".%03dZ", (int)(now % 1000));
 	return buffer;
 }
 
