@@ -9,9 +9,8 @@
 
 struct waiting {
 	struct text subject;
-	int ended; /* an eventfd */
+	int ended; /* an eventfd; -1: there is no thread */
 	pthread_t thread;
-	bool has_thread;
 };
 
 static bool is_enabled;
@@ -56,12 +55,12 @@ waiting_begin(const char *format, ...)
 	if (!is_enabled)
 		return NULL;
 	waiting = allocate(sizeof(*waiting));
-	*waiting = (struct waiting){.ended = eventfd(0, EFD_CLOEXEC)};
+	waiting->ended = eventfd(0, EFD_CLOEXEC);
 	va_start(arguments, format);
 	text_vaddf(&waiting->subject, format, arguments);
 	va_end(arguments);
-	if (waiting->ended >= 0)
-		waiting->has_thread = start_thread(waiting);
+	if (waiting->ended >= 0 && !start_thread(waiting))
+		close_descriptor(&waiting->ended);
 	return waiting;
 }
 
@@ -73,7 +72,7 @@ waiting_end(struct waiting **waiting)
 
 	if (!ending)
 		return;
-	if (ending->has_thread) {
+	if (ending->ended >= 0) {
 		eventfd_write(ending->ended, 1);
 		pthread_join(ending->thread, NULL);
 	}
