@@ -28,7 +28,7 @@ add_sections(const struct skeleton *skeleton, struct text *file)
 		const struct key *key = &keys[i];
 		const char *given = given_value(skeleton, key);
 		AUTO_FREE char *placeholder = placeholder_make(key);
-		AUTO_FREE char *summary = key_summary(key);
+		AUTO_FREE char *summary = copy_first_line(key->help);
 
 		if (key->section != section) {
 			section = key->section;
