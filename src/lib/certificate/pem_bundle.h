@@ -44,6 +44,9 @@ X509 *pem_bundle_leaf(const struct pem_bundle *bundle);
 int pem_bundle_write(const struct pem_bundle *bundle, const char *name,
     struct text *pem, struct text *why);
 
+/* Appends a bundle with one key as it is. Returns false if OpenSSL fails. */
+bool pem_bundle_print(const struct pem_bundle *chain, struct text *pem);
+
 /*
  * Returns whether the content of a file has a private key, even one that cannot be
  * used.
