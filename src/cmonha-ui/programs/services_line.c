@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#define ENTRY_MAX   255 /* bytes of its line */
 #define OUR_COMMENT "# added by cmonha-ui"
 /* What version 0.1.0 wrote if the file did not end in a newline. */
 #define OLD_COMMENT OUR_COMMENT ", with the newline before it"
@@ -50,17 +51,13 @@ is_ours(const struct line *line)
 static bool
 is_entry(const struct line *line, const char *entry)
 {
-	char copy[256], name[64], port[64], wanted_name[64], wanted_port[64];
+	char *copy = FORMAT("%.*s", (int)line->length, line->at);
+	char name[64], port[64];
 
-	if (line->length >= sizeof(copy))
-		return false;
-	memcpy(copy, line->at, line->length);
-	copy[line->length] = '\0';
 	copy[strcspn(copy, "#")] = '\0';
-	if (sscanf(copy, "%63s %63s", name, port) != 2 ||
-	    sscanf(entry, "%63s %63s", wanted_name, wanted_port) != 2)
-		return false;
-	return streq(name, wanted_name) && streq(port, wanted_port);
+	return line->length <= ENTRY_MAX &&
+	       sscanf(copy, "%63s %63s", name, port) == 2 &&
+	       streq(FORMAT("%s %s", name, port), entry);
 }
 
 static bool
