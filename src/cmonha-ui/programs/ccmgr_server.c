@@ -59,6 +59,7 @@ ccmgr_server_read(const struct machine *machine, struct ccmgr_server *server)
 {
 	AUTO(text) environment = {0};
 
+	ccmgr_server_free(server);
 	*server = (struct ccmgr_server){.fault = NULL};
 	server->fault = read_file(machine, server);
 	server->conf = ccmgr_conf_parse(&server->content);

@@ -20,6 +20,7 @@ struct ccmgr_server {
 	int port, http_port;     /* from the file or the unit's environment */
 };
 
+/* `server` is zeroed, or has what an earlier call has read. */
 void ccmgr_server_read(const struct machine *machine, struct ccmgr_server *server);
 void ccmgr_server_free(struct ccmgr_server *server);
 
