@@ -1,20 +1,17 @@
 #include "cluster/placeholder.h"
 
-static const char *const described_in_words[] = {
+static const char described_in_words[] =
     /* The defaults of these depend on other keys, or on the web UI. */
-    "advert_interval", "lost_adverts", "client_connections", "forward",
+    "advert_interval lost_adverts client_connections forward "
     /* "certificate --enable" keeps whatever is written for these. */
-    "follow", "certificate", "shared_login",
+    "follow certificate shared_login "
     /* The host checks take any value of these for a decision. */
-    "vrrp_version", "tls_ciphers"};
+    "vrrp_version tls_ciphers";
 
 bool
 placeholder_offers_default(const struct key *key)
 {
-	FOR_EACH_OF (name, described_in_words)
-		if (streq(*name, key->name))
-			return false;
-	return true;
+	return !has_word(described_in_words, key->name);
 }
 
 static char *
