@@ -23,11 +23,11 @@ struct outset {
 };
 
 static json_t *
-ask(struct remote_run *run, struct session *session, const char *step, int milliseconds)
+ask(struct session *session, const char *step, int milliseconds)
 {
 	json_auto_t *request = json_pack("{s:s}", "step", step);
 
-	return session_ask(&run->sessions, session, request, milliseconds);
+	return session_ask(session, request, milliseconds);
 }
 
 static void
@@ -66,7 +66,7 @@ print_progress(struct remote_run *run, const struct target *target, const json_t
 static int
 apply_one(struct remote_run *run, struct target *target)
 {
-	json_auto_t *reply = ask(run, target->session, "apply", LONG_STEP_MS);
+	json_auto_t *reply = ask(target->session, "apply", LONG_STEP_MS);
 	int status = session_report(target->session, reply, target->told);
 
 	if (!reply)
@@ -153,10 +153,10 @@ keep_sessions(void *context)
 
 /* Commits or undoes the change on a node that has it. Returns true on success. */
 static bool
-conclude_one(struct remote_run *run, struct target *target, bool commits)
+conclude_one(struct target *target, bool commits)
 {
 	json_auto_t *reply =
-	    ask(run, target->session, commits ? "commit" : "undo", LONG_STEP_MS);
+	    ask(target->session, commits ? "commit" : "undo", LONG_STEP_MS);
 	int status = session_report(target->session, reply, target->told);
 
 	if (status)
@@ -244,7 +244,7 @@ undo_all(struct remote_run *run, int status)
 
 	FOR_EACH (target, run->order, run->order_count)
 		if ((*target)->standing == APPLIED)
-			conclude_one(run, *target, false);
+			conclude_one(*target, false);
 	if (!print_standings(run))
 		status = EX_SOFTWARE;
 	log_warnx("the %s was aborted%s; when the cause is removed, %s",
@@ -260,7 +260,7 @@ commit_all(struct remote_run *run)
 	bool is_complete = true;
 
 	FOR_EACH (target, run->order, run->order_count)
-		is_complete &= conclude_one(run, *target, true);
+		is_complete &= conclude_one(*target, true);
 	if (is_complete)
 		return 0;
 	print_standings(run);
@@ -319,7 +319,7 @@ note_sent(struct remote_run *run)
 	FOR_EACH_IN (target, run)
 		if (target->session == run->local)
 			return;
-	json_decref(session_ask(&run->sessions, run->local, request, SHORT_STEP_MS));
+	json_decref(session_ask(run->local, request, SHORT_STEP_MS));
 }
 
 /*

@@ -43,7 +43,7 @@ disconnect(struct session *session, int milliseconds)
 	int status;
 
 	shutdown(session->channel.out, SHUT_WR);
-	status = process_finish(session->pid, milliseconds, session->is_remote);
+	status = process_finish(session->pid, milliseconds, session->node != NULL);
 	read_errors(session);
 	close(session->channel.in);
 	close(session->errors);
@@ -67,8 +67,7 @@ sessions_pulse(struct sessions *sessions)
  * meanwhile. With `is_login`, an interruption ends the wait with errno EINTR.
  */
 static json_t *
-await(
-    struct sessions *sessions, struct session *session, int milliseconds, bool is_login)
+await(struct session *session, int milliseconds, bool is_login)
 {
 	clock_ms_t deadline = clock_now() + milliseconds, pulse = 0;
 
@@ -76,14 +75,14 @@ await(
 		json_t *message;
 
 		if (clock_now() >= pulse) {
-			sessions_pulse(sessions);
+			sessions_pulse(session->all);
 			pulse = clock_now() + CHANNEL_PULSE_MS;
 		}
 		message = channel_receive(
 		    &session->channel, pulse < deadline ? pulse : deadline);
 		if (message || (errno != EAGAIN && errno != ETIMEDOUT))
 			return message;
-		errno = is_login && *sessions->is_interrupted ? EINTR : ETIMEDOUT;
+		errno = is_login && *session->all->is_interrupted ? EINTR : ETIMEDOUT;
 		if (errno == EINTR || clock_left(deadline) == 0)
 			return NULL;
 	}
@@ -199,8 +198,9 @@ ask_operator(struct sessions *sessions, const char *account, const char *name)
  * send.
  */
 static bool
-send_password(struct sessions *sessions, struct session *session, const char *account)
+send_password(struct session *session, const char *account)
 {
+	struct sessions *sessions = session->all;
 	json_auto_t *answer = NULL;
 
 	if (session->has_used_password ||
@@ -219,15 +219,15 @@ send_password(struct sessions *sessions, struct session *session, const char *ac
  * about a host key, and the notice of a long wait must not break into a password.
  */
 static json_t *
-await_login(struct sessions *sessions, struct session *session)
+await_login(struct session *session)
 {
-	json_t *message = await(sessions, session, WAITING_MS, true);
+	json_t *message = await(session, WAITING_MS, true);
 
 	if (message || errno != ETIMEDOUT)
 		return message;
 	if (!prompt_is_open())
 		log_info("still waiting for the login to %s", session->name);
-	return await(sessions, session, LOGIN_MS, true);
+	return await(session, LOGIN_MS, true);
 }
 
 /*
@@ -235,31 +235,30 @@ await_login(struct sessions *sessions, struct session *session)
  * the node's address gets no password. Returns NULL, or a fault that the caller frees.
  */
 static char *
-await_greeting(struct sessions *sessions, struct session *session,
-    const struct node *node, const struct ssh_route *route)
+await_greeting(struct session *session, const struct ssh_route *route)
 {
 	for (;;) {
-		json_auto_t *greeting = await_login(sessions, session);
+		json_auto_t *greeting = await_login(session);
+		const json_t *account = member(greeting, "password_of");
 		char *fault;
 
 		if (!greeting)
 			return explain_silence(session, route, errno);
-		fault = judge_greeting(greeting, node, route);
+		fault = judge_greeting(greeting, session->node, route);
 		session->is_misled |= route && member(greeting, "addresses") &&
-				      !has_address(greeting, node);
-		if (!fault && !member(greeting, "password_of") &&
+				      !has_address(greeting, session->node);
+		if (!fault && !account &&
 		    !channel_accept_key(&session->channel, greeting))
 			fault = copy_string(
 			    "its OpenSSL has made no key, and nothing is sent in clear; "
 			    "check its configuration of OpenSSL");
 		if (fault)
 			disconnect(session, CLOSE_MS);
-		if (fault || !member(greeting, "password_of"))
+		if (fault || !account)
 			return fault;
-		if (send_password(
-			sessions, session, member_string(greeting, "password_of")))
+		if (send_password(session, member_string(greeting, "password_of")))
 			continue;
-		if (!session->has_used_password || sessions->password.length)
+		if (!session->has_used_password || session->all->password.length)
 			return explain_silence(session, route, EPIPE);
 		disconnect(session, CLOSE_MS);
 		return copy_string("cannot become root, because no password was typed");
@@ -271,8 +270,7 @@ await_greeting(struct sessions *sessions, struct session *session,
  * a fault that the caller frees.
  */
 static char *
-log_in(struct sessions *sessions, struct session *session, const struct node *node,
-    const struct ssh_route *route)
+log_in(struct session *session, const struct ssh_route *route)
 {
 	struct process_peer peer;
 
@@ -290,7 +288,7 @@ log_in(struct sessions *sessions, struct session *session, const struct node *no
 	session->pid = peer.pid;
 	session->errors = peer.errors;
 	session->channel = channel_open(peer.socket, peer.socket);
-	return await_greeting(sessions, session, node, route);
+	return await_greeting(session, route);
 }
 
 struct session *
@@ -300,14 +298,14 @@ session_open(struct sessions *sessions, const char *name, const struct node *nod
 	struct ssh_routes routes;
 	AUTO(text) faults = {0};
 
-	*session = (struct session){.name = name, .is_remote = node != NULL};
+	*session = (struct session){.all = sessions, .name = name, .node = node};
 	if (!node) {
-		session->fault = log_in(sessions, session, NULL, NULL);
+		session->fault = log_in(session, NULL);
 		return session;
 	}
 	ssh_routes_find(node, &routes);
 	FOR_EACH_IN (route, &routes) {
-		AUTO_FREE char *fault = log_in(sessions, session, node, route);
+		AUTO_FREE char *fault = log_in(session, route);
 
 		if (!fault)
 			return session;
@@ -330,8 +328,7 @@ sessions_forget_password(struct sessions *sessions)
 }
 
 json_t *
-session_ask(struct sessions *sessions, struct session *session, const json_t *request,
-    int milliseconds)
+session_ask(struct session *session, const json_t *request, int milliseconds)
 {
 	json_t *reply = NULL;
 	WAITING("the step \"%s\" on %s", member_string(request, "step"), session->name);
@@ -339,7 +336,7 @@ session_ask(struct sessions *sessions, struct session *session, const json_t *re
 	if (!session->pid)
 		return NULL;
 	if (channel_send(&session->channel, request) == 0)
-		reply = await(sessions, session, milliseconds, false);
+		reply = await(session, milliseconds, false);
 	if (!reply)
 		give_up(session, errno);
 	return reply;

@@ -11,8 +11,9 @@
 #include "remote/channel.h"
 
 struct session {
-	const char *name; /* the node's name, for messages; not owned */
-	bool is_remote;   /* whether the agent is reached by ssh */
+	struct sessions *all;    /* those of the run, including this one */
+	const char *name;        /* the node's name, for messages; not owned */
+	const struct node *node; /* NULL unless the agent is reached by ssh */
 	/* Whether ssh to the node's name has reached a host without its address. */
 	bool is_misled;
 	/* Whether the operator was asked for the password, or sudo has received it. */
@@ -48,8 +49,7 @@ void sessions_forget_password(struct sessions *sessions);
  * Sends the request. Returns the reply for json_decref(), or NULL if the session has a
  * fault.
  */
-json_t *session_ask(struct sessions *sessions, struct session *session,
-    const json_t *request, int milliseconds);
+json_t *session_ask(struct session *session, const json_t *request, int milliseconds);
 
 /*
  * Prints the reply's messages or the connection's fault, and returns an exit status.
