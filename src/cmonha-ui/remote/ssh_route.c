@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "base/member.h"
 #include "base/waiting.h"
 #include "remote/agent_command.h"
 
@@ -14,43 +15,36 @@
 #define LOOKUP_MS   3000
 
 /*
- * Returns a setting from the output of "ssh -G", or "" if it is missing. The caller
- * frees it.
+ * Returns the output of "ssh -G" as an object of strings. Its member `hostname` is
+ * empty if ssh has printed none.
  */
-static char *
-find_setting(const char *settings, const char *name)
-{
-	FOR_EACH_LINE (line, settings)
-		if (starts_with(line, name) && line[strlen(name)] == ' ')
-			return copy_string(line + strlen(name) + 1);
-	return copy_string("");
-}
-
-static bool
-is_set_to(const char *settings, const char *name, const char *value)
-{
-	AUTO_FREE char *found = find_setting(settings, name);
-
-	return streq(found, value);
-}
-
-static char *
+static json_t *
 read_settings(const char *host)
 {
-	return process_read(ARGV("ssh", "-G", "--", host), SETTINGS_MS);
+	AUTO_FREE char *output =
+	    process_read(ARGV("ssh", "-G", "--", host), SETTINGS_MS);
+	json_t *settings = json_pack("{s:s}", "hostname", "");
+
+	FOR_EACH_LINE (line, output) {
+		const char *name = strsep(&line, " ");
+
+		if (line && *line)
+			json_object_set_new(settings, name, json_string_nocheck(line));
+	}
+	return settings;
 }
 
 static void
-add_route(struct ssh_routes *routes, const char *host, const char *settings)
+add_route(struct ssh_routes *routes, const char *host, const json_t *settings)
 {
 	struct ssh_route *route = &routes->at[routes->count++];
-	AUTO_FREE char *real = find_setting(settings, "hostname");
+	const char *real = member_text(settings, "hostname");
 
 	*route = (struct ssh_route){.is_chosen = *real && strcasecmp(real, host) != 0,
-	    .is_strict = is_set_to(settings, "stricthostkeychecking", "true"),
-	    .has_time_limit = !is_set_to(settings, "connecttimeout", "none") &&
-			      !is_set_to(settings, "connecttimeout", ""),
-	    .forgets_keys = is_set_to(settings, "userknownhostsfile", "/dev/null")};
+	    .is_strict = member_is(settings, "stricthostkeychecking", "true"),
+	    .has_time_limit = member(settings, "connecttimeout") &&
+			      !member_is(settings, "connecttimeout", "none"),
+	    .forgets_keys = member_is(settings, "userknownhostsfile", "/dev/null")};
 	snprintf(route->host, sizeof(route->host), "%s", host);
 }
 
@@ -60,12 +54,12 @@ ssh_routes_find(const struct node *node, struct ssh_routes *routes)
 {
 	WAITING("ssh's settings for %s, and the lookup of that name", node->name);
 	const char *address = ADDRESS_TEXT(&node->address);
-	AUTO_FREE char *settings = read_settings(node->name);
-	AUTO_FREE char *host = find_setting(settings, "hostname");
+	json_auto_t *settings = read_settings(node->name);
+	const char *host = member_text(settings, "hostname");
 	AUTO_FREE char *found =
 	    process_read(ARGV("getent", "ahosts", "--", host), LOOKUP_MS);
-	bool is_relayed = !is_set_to(settings, "proxyjump", "") ||
-			  !is_set_to(settings, "proxycommand", "");
+	bool is_relayed =
+	    member(settings, "proxyjump") || member(settings, "proxycommand");
 	bool is_address = streq(host, address);
 
 	FOR_EACH_WORD (word, found, " \t\n")
@@ -78,7 +72,7 @@ ssh_routes_find(const struct node *node, struct ssh_routes *routes)
 	if (is_address || is_relayed || *found || strcasecmp(host, node->name) != 0)
 		add_route(routes, node->name, settings);
 	if (!is_address) {
-		free(settings);
+		json_decref(settings);
 		settings = read_settings(address);
 		add_route(routes, address, settings);
 	}
