@@ -81,9 +81,7 @@ apply_one(struct remote_run *run, struct target *target)
 		print_progress(run, target, reply);
 	/* The same signal may have ended a program that the node's apply was running.
 	 */
-	return *run->sessions.is_interrupted
-		   ? sessions_check_interruption(&run->sessions)
-		   : status;
+	return sessions_check_interruption(&run->sessions) ? EX_TEMPFAIL : status;
 }
 
 /*
