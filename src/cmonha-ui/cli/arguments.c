@@ -13,16 +13,6 @@
 static const struct option_row help_option = {"help", OPTION_FLAG, NULL,
     offsetof(struct arguments, help), "show this help and exit"};
 
-static size_t
-count_rows(const struct option_row *rows)
-{
-	size_t count = 0;
-
-	while (rows[count].name)
-		count++;
-	return count;
-}
-
 static int
 set_option(const char *command, const struct option_row *row, char *value,
     struct arguments *arguments)
@@ -69,21 +59,18 @@ arguments_parse(
     const struct command *command, int argc, char **argv, struct arguments *arguments)
 {
 	struct option table[ARGUMENTS_OPTIONS_MAX + 2] = {{0}};
-	size_t count = count_rows(command->options);
+	const struct option_row *rows = command->options;
+	size_t count = 0;
 	/* getopt's messages begin with argv[0]. */
 	AUTO_FREE char *name = format_string("cmonha-ui %s", command->name);
 	char *kept_name = argv[0];
 	int index, result, status = 0;
 
 	*arguments = (struct arguments){0};
-	for (size_t i = 0; i <= count; i++) {
-		const struct option_row *row =
-		    i < count ? &command->options[i] : &help_option;
-
-		table[i] = (struct option){row->name,
-		    row->kind == OPTION_FLAG ? no_argument : required_argument, NULL,
-		    0};
-	}
+	for (; rows[count].name; count++)
+		table[count] = (struct option){.name = rows[count].name,
+		    .has_arg = rows[count].argument ? required_argument : no_argument};
+	table[count].name = help_option.name;
 	argv[0] = name;
 	optind = 0;
 	while (
@@ -92,9 +79,8 @@ arguments_parse(
 			status = refuse_option(command->name, table, argv[optind - 1]);
 		else
 			status = set_option(command->name,
-			    (size_t)index < count ? &command->options[index]
-						  : &help_option,
-			    optarg, arguments);
+			    (size_t)index < count ? &rows[index] : &help_option, optarg,
+			    arguments);
 	}
 	for (; status == 0 && optind < argc; optind++) {
 		if (arguments->words.count == command->words_max)
@@ -105,13 +91,12 @@ arguments_parse(
 			arguments->words.at[arguments->words.count++] = argv[optind];
 	}
 	for (size_t i = 0; status == 0 && !arguments->help && i < count; i++) {
-		const struct option_row *row = &command->options[i];
-		const void *field = (const char *)arguments + row->offset;
+		const void *field = (const char *)arguments + rows[i].offset;
 
-		if (row->kind == OPTION_REQUIRED &&
+		if (rows[i].kind == OPTION_REQUIRED &&
 		    ((const struct values *)field)->count == 0)
-			status =
-			    usage_error(command->name, "--%s is required", row->name);
+			status = usage_error(
+			    command->name, "--%s is required", rows[i].name);
 	}
 	if (status == 0 && arguments->inputs.root && *arguments->inputs.root != '/')
 		status = usage_error(command->name, "--root must be an absolute path");
