@@ -43,8 +43,11 @@ bool command_is_public(const struct command *command);
 /* Whether the command changes something with these arguments. */
 bool command_changes(const struct command *command, const struct arguments *arguments);
 
-/* Appends ` (did you mean "NAME"?)` if a command has a name like this one. */
-void command_suggest(const char *name, struct text *text);
+/*
+ * Reports a name that no command has, after the words `complaint`, and suggests a
+ * similar one. Returns EX_USAGE.
+ */
+int command_refuse(const char *complaint, const char *name);
 
 int command_init(const struct arguments *arguments);
 int command_check(const struct arguments *arguments);

@@ -66,25 +66,16 @@ int
 command_help(const struct arguments *arguments)
 {
 	const char *topic = arguments->words.count ? arguments->words.at[0] : NULL;
-	const struct command *command;
+	const struct command *command = topic ? command_find(topic) : NULL;
 
-	if (!topic) {
+	if (!topic)
 		print_overview();
-		return 0;
-	}
-	if (streq(topic, "config")) {
+	else if (streq(topic, "config"))
 		print_config();
-		return 0;
-	}
-	command = command_find(topic);
-	if (!command) {
-		AUTO(text) hint = {0};
-
-		command_suggest(topic, &hint);
-		return usage_error(
-		    NULL, "there is no help for \"%s\"%s", topic, text_string(&hint));
-	}
-	help_print_command(command);
+	else if (command)
+		help_print_command(command);
+	else
+		return command_refuse("there is no help for", topic);
 	return 0;
 }
 

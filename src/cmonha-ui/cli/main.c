@@ -43,13 +43,8 @@ main(int argc, char **argv)
 	command = command_find(name);
 	if (!command || command->run == command_status)
 		cluster_status_guard_plugin(words);
-	if (!command) {
-		AUTO(text) hint = {0};
-
-		command_suggest(name, &hint);
-		return usage_error(
-		    NULL, "unknown command \"%s\"%s", name, text_string(&hint));
-	}
+	if (!command)
+		return command_refuse("unknown command", name);
 	status = arguments_parse(command, argc > 1 ? argc - 1 : 1, words, &arguments);
 	if (command_changes(command, &arguments))
 		on_exit(end_with_failure, words[0]);
