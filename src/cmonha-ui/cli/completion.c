@@ -34,11 +34,8 @@ offer_commands(const struct line *line)
 static void
 offer_options(const struct line *line)
 {
-	for (const struct option_row *row = line->command->options; row->name; row++) {
-		AUTO_FREE char *word = format_string("--%s", row->name);
-
-		offer(line, word);
-	}
+	for (const struct option_row *row = line->command->options; row->name; row++)
+		offer(line, FORMAT("--%s", row->name));
 	offer(line, "--help");
 }
 
@@ -57,13 +54,10 @@ offer_nodes(const struct line *line)
 static void
 offer_settings(const struct line *line)
 {
-	FOR_EACH (key, keys, key_count) {
-		AUTO_FREE char *word =
-		    format_string("%s.%s=", section_name(key->section), key->name);
-
+	FOR_EACH (key, keys, key_count)
 		if (key->section != SECTION_NODE)
-			offer(line, word);
-	}
+			offer(line,
+			    FORMAT("%s.%s=", section_name(key->section), key->name));
 }
 
 /* `kind` is the placeholder that the help shows for the value. */
