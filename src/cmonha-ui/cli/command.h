@@ -76,6 +76,12 @@ int command_version(const struct arguments *arguments);
  */
 int command_apply_to_all(const struct arguments *arguments, const int *generation);
 
+/*
+ * Prints to standard error what SELinux and firewalld block on this host, as "check
+ * --live" does beyond the tests of an apply. The context needs a plan.
+ */
+void verify_print_host_security(const struct context *context);
+
 /* Prints the help of one command. */
 void help_print_command(const struct command *command);
 
