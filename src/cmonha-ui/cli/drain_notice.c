@@ -4,19 +4,6 @@
 #include "overview/cluster_state.h"
 #include "overview/view.h"
 
-/* Neither counter is a number of people, and an idle user appears in neither. */
-struct activity {
-	json_int_t requests; /* in about the last minute */
-	json_int_t connections;
-};
-
-static void
-add_activity(struct activity *activity, const json_t *status, const char *name)
-{
-	activity->requests += view_count_recent(status, name);
-	activity->connections += view_count_sessions(status, name);
-}
-
 static bool
 is_offered(const struct cluster *cluster, const struct answer *answers,
     const struct node *node)
@@ -45,29 +32,29 @@ static void
 add_own_users(const struct cluster *cluster, const struct node *self,
     const struct answer *answers, struct text *lines)
 {
-	struct activity activity = {0};
-	bool is_in_use;
+	/* Neither counter is a number of people, and an idle user appears in neither.
+	 */
+	long long requests = 0, connections = 0;
 
-	for (size_t i = 0; i < cluster->node_count; i++)
-		add_activity(&activity, answers[i].status, self->name);
-	is_in_use = activity.requests || activity.connections;
-	if (!is_in_use && !is_offered(cluster, answers, self))
+	FOR_EACH (answer, answers, cluster->node_count) {
+		requests += view_count_recent(answer->status, self->name);
+		connections += view_count_sessions(answer->status, self->name);
+	}
+	if (!requests && !connections && !is_offered(cluster, answers, self))
 		return;
-	if (activity.requests)
+	if (requests)
 		text_addf(lines,
 		    "the web UI of %s has had %lld request%s in the last minute: ",
-		    self->name, (long long)activity.requests,
-		    activity.requests == 1 ? "" : "s");
-	else if (activity.connections)
+		    self->name, requests, requests == 1 ? "" : "s");
+	else if (connections)
 		text_addf(lines, "the web UI of %s has %lld connection%s: ", self->name,
-		    (long long)activity.connections,
-		    activity.connections == 1 ? "" : "s");
+		    connections, connections == 1 ? "" : "s");
 	if (shares_logins(cluster, self, answers))
 		text_addf(lines,
 		    "with shared_login, users stay logged in when %s stops, unless "
 		    "every other web UI has been down or restarted since their login\n",
 		    self->name);
-	else if (is_in_use)
+	else if (requests || connections)
 		text_addf(
 		    lines, "these users will have to log in again when it stops\n");
 	else
@@ -89,12 +76,10 @@ add_displaced(const struct cluster *cluster, const struct node *self,
 	const char *first = NULL;
 
 	FOR_EACH_NODE (node, cluster) {
-		struct activity activity = {0};
-		bool is_displaced;
+		bool is_displaced = first && node != self &&
+				    (view_count_recent(status, node->name) ||
+					view_count_sessions(status, node->name));
 
-		add_activity(&activity, status, node->name);
-		is_displaced = first && node != self &&
-			       (activity.requests || activity.connections);
 		if (is_displaced && cluster_is_balanced(cluster))
 			text_addf(lines,
 			    "users of the web UI of %s may have to log in again at another proxy\n",
