@@ -13,6 +13,7 @@
 #include "hooks/last_answers.h"
 #include "host/balancer.h"
 #include "host/node_state.h"
+#include "plan/applied.h"
 
 #define LEAVING_MS 2000 /* for busy clients to close their connections */
 #define FLUSH_MS   200
@@ -44,6 +45,17 @@ replace_worker(int worker)
 	return next && next != worker;
 }
 
+/* Waits until no other command changes this node. */
+static void
+await_command(int intent)
+{
+	clock_ms_t deadline = clock_now() + (clock_ms_t)DRAIN_FINISH_SECONDS * 1000;
+	WAITING("another command of cmonha-ui to finish");
+
+	while (applied_is_changing("") && clock_left(deadline) > 0)
+		drain_pause(intent, DRAIN_POLL_MS);
+}
+
 int
 drain_balancer_leave(struct context *context, int intent, bool force)
 {
@@ -56,7 +68,7 @@ drain_balancer_leave(struct context *context, int intent, bool force)
 		return 0;
 	log_info("waiting %d s for the load balancer to notice", delay / 1000);
 	drain_pause(intent, delay);
-	drain_await_command(intent);
+	await_command(intent);
 	status = context_lock(context);
 	drain_exit_if_ended(intent);
 	if (status) {

@@ -6,7 +6,6 @@
 #include <sysexits.h>
 
 #include "base/clock.h"
-#include "base/waiting.h"
 #include "haproxy/requests.h"
 #include "host/drain_intent.h"
 #include "overview/cluster_state.h"
@@ -58,16 +57,6 @@ drain_await_requests(int intent)
 	}
 	if (requests_are_under_way(begun))
 		log_warnx("requests are still under way, and will be interrupted");
-}
-
-void
-drain_await_command(int intent)
-{
-	clock_ms_t deadline = clock_now() + (clock_ms_t)DRAIN_FINISH_SECONDS * 1000;
-	WAITING("another command of cmonha-ui to finish");
-
-	while (applied_is_changing("") && clock_left(deadline) > 0)
-		drain_pause(intent, DRAIN_POLL_MS);
 }
 
 const char *

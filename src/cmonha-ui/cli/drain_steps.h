@@ -25,9 +25,6 @@ void drain_pause(int intent, int milliseconds);
  */
 void drain_await_requests(int intent);
 
-/* Waits until no other command changes this node. */
-void drain_await_command(int intent);
-
 /*
  * Returns the name of the other node that has the virtual IP, or NULL if no responding
  * node has it.
