@@ -1,5 +1,6 @@
 #include "cli/server_names.h"
 
+#include <arpa/inet.h>
 #include <ctype.h>
 #include <openssl/x509v3.h>
 #include <stdio.h>
@@ -106,17 +107,12 @@ static void
 add_address(struct server_names *names, const ASN1_STRING *string)
 {
 	size_t length = (size_t)ASN1_STRING_length(string);
-	struct address address = {0};
+	int family = length == sizeof(struct in_addr) ? AF_INET : AF_INET6;
+	char text[INET6_ADDRSTRLEN];
 
-	if (length == sizeof(address.v4)) {
-		address.family = AF_INET;
-		memcpy(&address.v4, ASN1_STRING_get0_data(string), length);
-	} else if (length == sizeof(address.v6)) {
-		address.family = AF_INET6;
-		memcpy(&address.v6, ASN1_STRING_get0_data(string), length);
-	}
-	if (address.family != AF_UNSPEC)
-		server_names_add(names, ADDRESS_TEXT(&address));
+	if (family == AF_INET || length == sizeof(struct in6_addr))
+		server_names_add(names, inet_ntop(family, ASN1_STRING_get0_data(string),
+					    text, sizeof(text)));
 }
 
 void
