@@ -20,29 +20,24 @@ set_field(char *field, size_t size, const char *text)
 	memcpy(field, text, strnlen(text, size));
 }
 
-static void
-set_number(char *field, size_t size, unsigned long long number)
-{
-	AUTO_FREE char *digits = format_string("%0*llo", (int)size - 1, number);
-
-	set_field(field, size, digits);
-}
-
 void
 archive_add(struct text *archive, const char *directory, const char *name,
     const struct text *content, int64_t second)
 {
-	struct header header = {.type = '0', .magic = "ustar", .version = {'0', '0'}};
+	struct header header = {.mode = "0000600",
+	    .owner = "0000000",
+	    .group = "0000000",
+	    .type = '0',
+	    .magic = "ustar",
+	    .version = {'0', '0'}};
 	const unsigned char *bytes = (const unsigned char *)&header;
 	unsigned sum = 0;
 
 	set_field(header.prefix, sizeof(header.prefix), directory);
 	set_field(header.name, sizeof(header.name), name);
-	set_number(header.mode, sizeof(header.mode), 0600);
-	set_number(header.owner, sizeof(header.owner), 0);
-	set_number(header.group, sizeof(header.group), 0);
-	set_number(header.size, sizeof(header.size), content->length);
-	set_number(header.time, sizeof(header.time), second);
+	snprintf(header.size, sizeof(header.size), "%011zo", content->length);
+	snprintf(
+	    header.time, sizeof(header.time), "%011llo", (unsigned long long)second);
 	/* The checksum counts its own field as spaces. */
 	memset(header.checksum, ' ', sizeof(header.checksum));
 	for (size_t i = 0; i < BLOCK; i++)
