@@ -7,15 +7,12 @@
 
 #include "base/text.h"
 
-struct ping {
-	const char *name; /* a file name: "cc2-10.0.0.102-9501-controller" */
-	/* These lines give the request, and how the check interprets the reply. */
-	const char *summary;
-	const struct text *head; /* head and body are as received */
-	const struct text *body;
-};
-
-typedef void ping_report(void *context, const struct ping *ping);
+/*
+ * `name` is a file name: "cc2-10.0.0.102-9501-controller". The first lines of `head`
+ * give the request, and how the check interprets the reply. The rest is as received.
+ */
+typedef void ping_report(
+    void *context, const char *name, const struct text *head, const struct text *body);
 
 /*
  * Pings this host's controller wherever the check would, and those of all other nodes,
