@@ -82,16 +82,15 @@ verify_judge_s9s(struct verification *verification, const struct listing *listin
 	FOR_EACH_NODE (node, cluster) {
 		const json_t *status =
 		    verification->answers[node - cluster->nodes].status;
-		/* A single controller may call itself the leader, and list nobody. */
-		bool claims =
-		    member_is(status, "claim", "leader") &&
-		    !member_is(status, "controller.mode", mode_name(MODE_SINGLE));
+		bool claims = member_is(status, "claim", "leader");
 
+		/* A single controller may call itself the leader, and list nobody. */
+		if (!status ||
+		    member_is(status, "controller.mode", mode_name(MODE_SINGLE)))
+			continue;
 		if (claims)
 			text_add_item(&claimants, node->name);
-		if (status &&
-		    !member_is(status, "controller.mode", mode_name(MODE_SINGLE)))
-			agrees &= claims == is_listed_leader(listing, node);
+		agrees &= claims == is_listed_leader(listing, node);
 	}
 	if (!agrees)
 		finding_add(verification->findings, "s9s-differs", NULL,

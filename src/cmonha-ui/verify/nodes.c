@@ -14,17 +14,15 @@ verify_web_uis(struct verification *verification)
 	AUTO(text) following = {0};
 
 	for (size_t i = 0; i < verification->cluster->node_count; i++) {
-		const json_t *web_ui =
-		    member(verification->answers[i].status, "web_ui");
-		const json_t *problems =
-		    member(verification->answers[i].status, "problems");
+		const json_t *status = verification->answers[i].status;
+		const json_t *problems = member(status, "problems");
 		const char *name = verification->cluster->nodes[i].name;
 
-		if (!member_is_true(web_ui, "follows") ||
+		if (!member_is_true(status, "web_ui.follows") ||
 		    findings_count(problems, "cut-off") ||
 		    findings_count(problems, "controller"))
 			continue; /* the node or the note below reports this */
-		if (!member_is_true(web_ui, "reaches_leader"))
+		if (!member_is_true(status, "web_ui.reaches_leader"))
 			finding_add(verification->findings, "cut-off", NULL,
 			    "the web UI of %s does not reach the leader", name);
 		else
