@@ -17,7 +17,6 @@
 void
 first_certificate_free(struct first_certificate *first)
 {
-	free(first->setting);
 	free(first->path);
 	server_names_free(&first->names);
 	certificate_source_free(&first->found);
@@ -47,8 +46,8 @@ parse_own(struct first_certificate *first, const char *file)
 		    "--certificate: there is no file \"%s\"; to make a certificate, write "
 		    "--certificate " SELF_SIGNED ", or " SELF_SIGNED ":NAME,NAME",
 		    shown);
-	first->setting = make_absolute(file);
-	first->path = copy_string(first->setting);
+	first->path = make_absolute(file);
+	first->setting = first->path;
 	return 0;
 }
 
@@ -68,7 +67,7 @@ first_certificate_parse(
 		server_names_add(&first->names, name);
 	}
 	first->is_self_signed = true;
-	first->setting = copy_string(CONFIG_DIRECTORY "/" SELF_SIGNED_NAME);
+	first->setting = CONFIG_DIRECTORY "/" SELF_SIGNED_NAME;
 	first->path = format_string("%.*s" SELF_SIGNED_NAME,
 	    slash ? (int)(slash + 1 - cluster_file) : 0, cluster_file);
 	return 0;

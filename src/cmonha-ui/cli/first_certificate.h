@@ -12,8 +12,8 @@
 
 /* The struct stays zeroed if init runs without --certificate. */
 struct first_certificate {
-	char *setting; /* the value of the key "certificate" */
-	char *path;    /* the file's path on this host */
+	const char *setting; /* the value of the key "certificate"; not owned */
+	char *path;          /* the file's path on this host */
 	bool is_self_signed;
 	bool is_replaced;                /* the file that was found is overwritten */
 	struct server_names names;       /* the names for a self-signed certificate */
