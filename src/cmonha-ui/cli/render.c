@@ -21,31 +21,29 @@ static int
 render_node(struct context *context, const struct node *node, const char *directory)
 {
 	int status = context_plan(context, node, FOR_PRINTING);
-	AUTO(text) content = {0};
 
-	for (size_t i = 0; status == 0 && i < context->plan.file_count; i++) {
-		const struct plan_file *file = &context->plan.files[i];
+	if (status)
+		return status;
+	FOR_EACH_FILE (file, &context->plan) {
 		AUTO_FREE char *passwords = NULL;
+		AUTO(text) content = {0};
 
 		/* The others are of this machine. */
 		if (!file->wanted || !file->rendered)
 			continue;
-		text_clear(&content);
 		passwords =
 		    generation_find_inserted(&context->machine, &context->plan, file);
 		passwords_mask(file->name, &file->content, NULL, passwords, &content);
-		if (directory)
-			status = write_file(directory, file, &content) < 0
-				     ? EX_CANTCREAT
-				     : 0;
-		else
+		if (!directory)
 			printf("### %s: %s\n%s\n", node->name, file->target,
 			    text_string(&content));
+		else if (write_file(directory, file, &content) < 0)
+			return EX_CANTCREAT;
 	}
-	if (status == 0 && !directory && *context->plan.services_line)
+	if (!directory && *context->plan.services_line)
 		printf("### %s: a line in /etc/services\n%s\n\n", node->name,
 		    context->plan.services_line);
-	return status;
+	return 0;
 }
 
 static int
