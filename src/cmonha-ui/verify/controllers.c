@@ -34,22 +34,17 @@ verify_controllers(struct verification *verification)
 	for (size_t i = 0; i < verification->cluster->node_count; i++) {
 		const json_t *status = verification->answers[i].status;
 		const char *word = member_text(status, "controller.word");
-		AUTO(text) line = {0};
 
 		/* These nodes report their problem themselves. */
 		if (!json_is_integer(member(status, "controller.reply_ms")) ||
 		    lacks_needed_role(status))
 			continue;
-		text_addf(&line, "controller of %s: %s, ",
-		    verification->cluster->nodes[i].name, describe_mode(status));
-		if (word)
-			text_addf(&line, "role \"%s\"", word);
-		else
-			text_addf(&line, "no role");
-		text_addf(&line, " by %s, replies in %lld ms",
-		    member_is(status, "source", "s9s") ? "s9s" : "ping",
-		    member_integer(status, "controller.reply_ms"));
-		json_array_append_new(verification->seen, json_string(line.data));
+		json_array_append_new(verification->seen,
+		    json_sprintf("controller of %s: %s, %s by %s, replies in %lld ms",
+			verification->cluster->nodes[i].name, describe_mode(status),
+			word ? FORMAT("role \"%s\"", word) : "no role",
+			member_is(status, "source", "s9s") ? "s9s" : "ping",
+			member_integer(status, "controller.reply_ms")));
 	}
 }
 
