@@ -21,7 +21,7 @@ static const struct wording *
 find_wording(const char *reason)
 {
 	FOR_EACH_OF (wording, wordings)
-		if (streq(reason, wording->reason))
+		if (reason && streq(reason, wording->reason))
 			return wording;
 	return NULL;
 }
@@ -35,13 +35,14 @@ faults_lack_majority(
 
 	FOR_EACH_NODE (node, cluster) {
 		const char *reason = reasons[node - cluster->nodes];
+		const struct wording *wording = find_wording(reason);
 
 		if (!reason || !(node->roles & NODE_CONTROLLER))
 			continue;
 		if (streq(reason, "no-quorum"))
 			return true;
 		elects |= streq(reason, "follower");
-		voters += !find_wording(reason) || !find_wording(reason)->cannot_vote;
+		voters += !wording || !wording->cannot_vote;
 	}
 	return elects && voters <= cluster_count(cluster, NODE_CONTROLLER) / 2;
 }
@@ -49,7 +50,7 @@ faults_lack_majority(
 static void
 add_fault(struct text *list, const char *node, const char *reason, const char *is)
 {
-	const struct wording *wording = reason ? find_wording(reason) : NULL;
+	const struct wording *wording = find_wording(reason);
 
 	if (!reason)
 		text_add_item(list, FORMAT("%s %s unreachable", node, is));
