@@ -132,42 +132,26 @@ html_escape(const char *text)
 	return escaped.data;
 }
 
-static void
-render(struct text *page, const char *template, json_t *variables)
-{
-	const struct text source = {
-	    .data = (char *)template, .length = strlen(template)};
-
-	/* The one error that is possible, a page that is too large, cuts it. */
-	template_render(&source, variables, page, NULL);
-}
-
-void
-html_begin(struct text *page, const char *body, json_t *variables)
-{
-	members_map(variables, html_escape);
-	render(page, head, variables);
-	render(page, body, variables);
-	json_decref(variables);
-}
-
 void
 html_add(struct text *page, const char *part, json_t *variables)
 {
+	const struct text source = {.data = (char *)part, .length = strlen(part)};
+
 	members_map(variables, html_escape);
-	render(page, part, variables);
+	/* The one error that is possible, a page that is too large, cuts it. */
+	template_render(&source, variables, page, NULL);
 	json_decref(variables);
+}
+
+void
+html_begin(struct text *page, const char *title, int refresh)
+{
+	html_add(
+	    page, head, json_pack("{s:s, s:i}", "title", title, "refresh", refresh));
 }
 
 void
 html_end(struct text *page)
 {
 	text_addf(page, "</body>\n</html>\n");
-}
-
-void
-html_add_page(struct text *page, const char *body, json_t *variables)
-{
-	html_begin(page, body, variables);
-	html_end(page);
 }

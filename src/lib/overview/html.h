@@ -40,17 +40,15 @@
 /* Of the variables of event_words_set_time(). */
 #define HTML_TIME "<time datetime=\"{{machine}}\">{{people}}</time>"
 
-/*
- * Appends a page, whose body is a template (see plan/template.h). Of the variables,
- * which are freed, `title` and `refresh` are for the head: after so many seconds the
- * page reloads; 0: never. Every string in them is text, and is escaped here.
- */
-void html_add_page(struct text *page, const char *body, json_t *variables);
-
-/* The same in parts: the head and the begin of the body, more of it, and the end. */
-void html_begin(struct text *page, const char *body, json_t *variables);
-void html_add(struct text *page, const char *part, json_t *variables);
+/* These append the head and the end. The page reloads after `refresh` s; 0: never. */
+void html_begin(struct text *page, const char *title, int refresh);
 void html_end(struct text *page);
+
+/*
+ * Appends a part of the body, which is a template (see plan/template.h), and frees the
+ * variables. Every string in them is text, and is escaped here.
+ */
+void html_add(struct text *page, const char *part, json_t *variables);
 
 /* The text with <, >, &, " and ' as character references; the caller frees it. */
 char *html_escape(const char *text);

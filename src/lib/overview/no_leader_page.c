@@ -34,7 +34,7 @@ find_cause(const struct cluster *cluster, const json_t *judged)
 /* With the cause's words. */
 /* clang-format off */
 static const char body[] =
-    "<header>\n<h1 class=\"critical\">{{title}}</h1>\n</header>\n<main>\n"
+    "<header>\n<h1 class=\"critical\">" HEADING "</h1>\n</header>\n<main>\n"
     "<p>%s</p>\n"
     "<p>This page reloads automatically and shows ClusterControl as soon as that is possible.</p>\n"
     "{{#judged}}" HTML_TABLE("controllers", "What the nodes report",
@@ -68,8 +68,9 @@ page_add_no_leader(struct text *page, const struct cluster *cluster,
 			json_array_append_new(controllers,
 			    json_pack("{s:s, s:s}", "name", cluster->nodes[i].name,
 				"words", describe(node)));
-	html_add_page(page, whole,
-	    json_pack("{s:s, s:i, s:b, s:o}", "title", HEADING, "refresh",
-		view->refresh, "judged", judged && cluster->node_count > 0,
+	html_begin(page, HEADING, view->refresh);
+	html_add(page, whole,
+	    json_pack("{s:b, s:o}", "judged", judged && cluster->node_count > 0,
 		"controllers", controllers));
+	html_end(page);
 }
