@@ -6,17 +6,6 @@
 /* The page also appears while there is a leader, for example if its web UI is down. */
 #define HEADING "No ClusterControl node is available right now"
 
-static enum reason
-reason_of(const json_t *node)
-{
-	const json_t *status = member(node, "status");
-	enum reason reason = 0;
-
-	while (reason < REASONS && !member_is(status, "reason", reason_name(reason)))
-		reason++;
-	return reason;
-}
-
 static const char *
 find_cause(const struct cluster *cluster, const json_t *judged)
 {
@@ -47,11 +36,12 @@ static const char body[] =
 static const char *
 describe(const json_t *node)
 {
-	enum reason reason = reason_of(node);
-
 	if (!json_is_object(member(node, "status")))
 		return "The node does not answer.";
-	return reason < REASONS ? reason_sentence(reason) : "Unknown.";
+	for (enum reason reason = 0; reason < REASONS; reason++)
+		if (member_is(node, "status.reason", reason_name(reason)))
+			return reason_sentence(reason);
+	return "Unknown.";
 }
 
 void
