@@ -37,7 +37,6 @@ static struct measurement {
 	clock_ms_t sampled;
 	struct cluster_clock clock;
 	struct node_report reports[NODES_MAX];
-	bool was_silent[NODES_MAX];
 	json_t *recent;
 	/*
 	 * When this machine's downtime began, by the cluster's clock; 0 once its span
@@ -126,14 +125,13 @@ read_reports(void)
 	for (size_t i = 0; i < measurement.count; i++) {
 		struct node_report *report = &measurement.reports[i];
 		struct span last = report->span;
+		bool had_answered = report->has_answered;
 
 		*report = measurement.requests.reports[i];
-		if (i == measurement.self ||
-		    (!report->has_answered && !measurement.was_silent[i]))
+		if (i == measurement.self || (!report->has_answered && had_answered))
 			report->span = last;
 		else if (!report->span.result)
 			keep(last, i);
-		measurement.was_silent[i] = !report->has_answered;
 	}
 	adjust_clock();
 	samples_note_reports(&measurement.samples, measurement.reports,
@@ -209,7 +207,6 @@ leave_cluster_file(void)
 		if (i != measurement.self)
 			keep(measurement.reports[i].span, i);
 	memset(measurement.reports, 0, sizeof(measurement.reports));
-	memset(measurement.was_silent, 0, sizeof(measurement.was_silent));
 	memset(measurement.samples.silences, 0, sizeof(measurement.samples.silences));
 	free(measurement.applied);
 }
