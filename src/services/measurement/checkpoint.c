@@ -5,7 +5,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/member.h"
-#include "history/live.h"
+#include "host/event_log.h"
 
 /*
  * The current span. The file's modification time is the span's end, so extending the
@@ -15,19 +15,21 @@
 /* A marker that the unit deletes whenever the process ends, except at a shutdown. */
 #define RUNNING_FILE RECORDS_DIRECTORY "/running"
 
-json_t *
-checkpoint_recover(const char *root, bool *was_down)
+bool
+checkpoint_was_running(void)
 {
-	json_auto_t *live = members_read(BELOW(root, LIVE_FILE));
-	json_auto_t *saved = members_read(BELOW(root, SPAN_FILE));
+	return file_exists(RUNNING_FILE);
+}
+
+json_t *
+checkpoint_recover(void)
+{
+	json_auto_t *saved = members_read(SPAN_FILE);
 	struct span span = span_from_json(saved);
 	struct stat status;
 	int64_t end;
 
-	*was_down = !live && file_exists(BELOW(root, RUNNING_FILE));
-	if (live)
-		return json_incref(member(live, "current"));
-	if (!span.result || stat(BELOW(root, SPAN_FILE), &status) < 0)
+	if (!span.result || stat(SPAN_FILE, &status) < 0)
 		return NULL;
 	end = clock_milliseconds(status.st_mtim);
 	/* A copy of the file may have any time. */
@@ -37,7 +39,7 @@ checkpoint_recover(const char *root, bool *was_down)
 }
 
 void
-checkpoint_save(const char *root, const json_t *record)
+checkpoint_save(const json_t *record)
 {
 	static struct span tried;
 	static bool is_saved;
@@ -46,15 +48,13 @@ checkpoint_save(const char *root, const json_t *record)
 
 	if (span.begin != tried.begin || span.result != tried.result) {
 		tried = span;
-		is_saved = members_write(BELOW(root, SPAN_FILE), record) == 0;
+		is_saved = members_write(SPAN_FILE, record) == 0;
 		/* An outdated span would make the next downtime begin too early. */
 		if (!is_saved)
-			file_remove(BELOW(root, RUNNING_FILE));
-		else if (!file_exists(BELOW(root, RUNNING_FILE)))
-			file_replace(
-			    BELOW(root, RUNNING_FILE), &(struct text){0}, 0644);
+			file_remove(RUNNING_FILE);
+		else if (!file_exists(RUNNING_FILE))
+			file_replace(RUNNING_FILE, &(struct text){0}, 0644);
 	}
 	if (is_saved)
-		utimensat(AT_FDCWD, BELOW(root, SPAN_FILE),
-		    (const struct timespec[]){end, end}, 0);
+		utimensat(AT_FDCWD, SPAN_FILE, (const struct timespec[]){end, end}, 0);
 }

@@ -7,13 +7,13 @@
 
 #include "history/span.h"
 
-/*
- * Returns the last span of the previous process for json_decref(), or NULL. Sets
- * `*was_down` if that process has ended together with the machine.
- */
-json_t *checkpoint_recover(const char *root, bool *was_down);
+/* Returns whether the previous process has ended together with the machine. */
+bool checkpoint_was_running(void);
+
+/* Returns the last span that it has saved for json_decref(), or NULL. */
+json_t *checkpoint_recover(void);
 
 /* Saves the record of the current span. Only one thread may call this. */
-void checkpoint_save(const char *root, const json_t *record);
+void checkpoint_save(const json_t *record);
 
 #endif

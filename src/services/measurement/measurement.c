@@ -305,8 +305,8 @@ static void
 resume(void)
 {
 	json_auto_t *live = members_read(LIVE_FILE);
-	bool was_down;
-	json_auto_t *last = checkpoint_recover("", &was_down);
+	json_auto_t *last =
+	    live ? json_incref(member(live, "current")) : checkpoint_recover();
 
 	/* A cloned disk has the checkpoint of its original, which was not down. */
 	if (!live && !member_is(last, "observer", measurement.applied->self->name))
@@ -315,7 +315,7 @@ resume(void)
 	measurement.clock.since = member_integer(live, "base_since");
 	FOR_EACH_ITEM (record, member(live, "recent"))
 		keep_record(json_incref(record));
-	if (was_down)
+	if (!live && checkpoint_was_running())
 		measurement.down_since = span_from_json(last).end;
 	if (last)
 		keep_record(json_incref(last));
