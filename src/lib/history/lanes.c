@@ -38,14 +38,24 @@ begins_out(const struct timeline *timeline, const struct name *name)
 	return false;
 }
 
+/* The state of the former name passes to the new one. A removed node has none. */
+static void
+pass_on(struct lanes *lanes, int former, node_set heir)
+{
+	node_set *sets[] = {
+	    &lanes->holding, &lanes->taking, &lanes->drained, &lanes->away};
+
+	FOR_EACH_OF (set, sets)
+		if (**set & NODE_BIT(former))
+			**set = (**set & ~NODE_BIT(former)) | heir;
+}
+
 static void
 forget(struct lanes *lanes, int slot)
 {
-	node_set *sets[] = {&lanes->listed, &lanes->met, &lanes->holding,
-	    &lanes->taking, &lanes->drained, &lanes->away};
-
-	FOR_EACH_OF (set, sets)
-		**set &= ~NODE_BIT(slot);
+	pass_on(lanes, slot, 0);
+	lanes->listed &= ~NODE_BIT(slot);
+	lanes->met &= ~NODE_BIT(slot);
 	FOR_EACH_OF (node, lanes->nodes) {
 		node->unseen_by &= ~NODE_BIT(slot);
 		node->missed_by &= ~NODE_BIT(slot);
@@ -298,18 +308,6 @@ follow_address(struct lanes *lanes, const struct event *event)
 	if (present)
 		lanes->holder = __builtin_ctzll(present);
 	return true;
-}
-
-/* The state of the former name passes to the new one. A removed node has none. */
-static void
-pass_on(struct lanes *lanes, int former, node_set heir)
-{
-	node_set *sets[] = {
-	    &lanes->holding, &lanes->taking, &lanes->drained, &lanes->away};
-
-	FOR_EACH_OF (set, sets)
-		if (**set & NODE_BIT(former))
-			**set = (**set & ~NODE_BIT(former)) | heir;
 }
 
 static bool
