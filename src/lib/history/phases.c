@@ -14,7 +14,13 @@ struct edge {
 	int step;
 };
 
-/* This counts the spans that cover the present moment of the sweep. */
+/*
+ * This counts the spans that cover the present moment of the sweep.
+ *
+ * Keep `count` and `latest` in one array. With two, gcc 12.2 may address the second
+ * from a base of 0 in the loop of add_evidence(), take that for a null pointer, and
+ * overlook the stores that follow. The calls of that function are then dropped.
+ */
 struct cover {
 	struct copies {
 		int count;
