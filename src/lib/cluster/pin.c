@@ -39,7 +39,7 @@ pins_parse(char *list, char pins[static PINS_LENGTH + 1])
 	}
 	if (!parsed.length)
 		return NO_PIN;
-	strcpy(pins, parsed.data);
+	memcpy(pins, parsed.data, parsed.length + 1);
 	return reason;
 }
 
