@@ -1,7 +1,6 @@
 #include "deploy/shared_files.h"
 
 #include "base/digest.h"
-#include "base/member.h"
 #include "certificate/pem_bundle.h"
 #include "deploy/lineage.h"
 #include "host/inspection_report.h"

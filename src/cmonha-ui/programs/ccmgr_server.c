@@ -4,7 +4,6 @@
 #include <poll.h>
 
 #include "base/listener.h"
-#include "base/process.h"
 #include "base/value.h"
 #include "base/waiting.h"
 #include "deploy/systemd.h"

@@ -8,7 +8,6 @@
 
 #include "base/file.h"
 #include "deploy/systemd.h"
-#include "plan/plan.h"
 #include "programs/xinetd_conf.h"
 
 #define XINETD      "/usr/sbin/xinetd"

@@ -5,7 +5,6 @@
 #include <sys/prctl.h>
 #include <sysexits.h>
 
-#include "base/file.h"
 #include "base/forking_server.h"
 #include "base/process.h"
 #include "http/transfer.h"

@@ -4,8 +4,6 @@
 #include <pthread.h>
 #include <signal.h>
 
-#include "base/member.h"
-
 /* A pipe takes such a message whole or not at all, since it is below PIPE_BUF. */
 struct message {
 	char line[504]; /* an empty line requests JOINED_FILE */
