@@ -4,7 +4,7 @@
 # shellcheck source=../hosts/functions.sh disable=SC2154 # the variables are those of `one`
 . "$repository/tests/hosts/functions.sh"
 
-ETC=/etc/cmonha-ui OWN=/etc/cmonha-ui/templates APPLIED=/var/lib/cmonha-ui/cluster.conf
+ETC=/etc/cmonha-ui OWN=/etc/cmonha-ui/templates APPLIED=/var/lib/cmonha-ui/cluster.conf REPLACED=/var/lib/cmonha-ui/replaced
 PACKAGED=/usr/share/cmonha-ui/templates UNIT=/usr/lib/systemd/system/cmonha-ui-haproxy.service
 
 # types STATUS HOST COMMANDS
@@ -81,11 +81,15 @@ types 0 cc2 'rm /etc/site/watch.conf'
 
 # If a replaced file cannot be put back, its copy stays.
 types 0 cc2 "echo '# a draft' >>$CONF"
+types 0 cc2 "rm -rf $REPLACED; for day in \$(seq 10 21); do mkdir -p $REPLACED/2001-01-\$day; done"
 edit 20
 spoil cc2 "rm $CONF; mkdir $CONF"
 everywhere 70
 lacks err 'nothing needs to be rolled back'
-types 0 cc2 "grep -rx '# a draft' /var/lib/cmonha-ui/replaced"
+types 0 cc2 "grep -rx '# a draft' $REPLACED"
+types 0 cc2 "ls $REPLACED"
+is "the copies of ten runs are kept" test "$(wc -l <out)" = 10
+is "those of the oldest runs are deleted" test "$(head -n 1 out)" = 2001-01-13
 
 # A program that exits with the number of ENOENT is installed all the same.
 types 0 cc1 "cmonha-ui apply --wait; rm /usr/sbin/haproxy; printf '#!/bin/sh\nexit 2\n' >/usr/sbin/haproxy; chmod +x /usr/sbin/haproxy"
