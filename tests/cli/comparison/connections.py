@@ -60,7 +60,7 @@ def upgrade_connection(address: Address, prefix: str) -> list[str]:
 
 def open_websocket(address: Address, prefix: str) -> list[str]:
     """Over HTTP/2 a browser asks for the console with the method CONNECT (RFC 8441), which is otherwise refused."""
-    settings, headers, end_of_headers = 4, 1, 4
+    settings, headers, reset, end_of_headers = 4, 1, 3, 4
 
     def frame(kind: int, flags: int, stream: int, payload: bytes) -> bytes:
         return len(payload).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") + payload
@@ -77,8 +77,8 @@ def open_websocket(address: Address, prefix: str) -> list[str]:
         connection.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(settings, 0, 0, b"")
                            + frame(headers, end_of_headers, 1, block))
         with connection.makefile("rb") as stream:
-            # The frames of stream 0 precede the response.
-            while (head := stream.read(9)) and not any(head[5:]):
+            # Settings and window updates precede the response.
+            while (head := stream.read(9)) and head[3] not in (headers, reset):
                 stream.read(int.from_bytes(head[:3], "big"))
     arrived = [(request.start.split()[0], request.values("upgrade")) for request in entry.requests]
     return [] if arrived == [("GET", ["websocket"])] else [f"the web UI gets {arrived}"]
