@@ -31,13 +31,19 @@ install_without_prompts() {
 		wrong "$1: $(tail "$LAB_RUN/install.$1")"
 }
 
+uses_leader_port() { node_exec "$1" grep -q :10001 /usr/share/ccmgr/ccmgr.yaml; }
+
 with_2_3_4() {
 	quietly ssh_between_nodes
 	on_all install_without_prompts
 	make_leader cc2
 	example 'CMON HA with ClusterControl 2.3.4'
 	said '^verify: OK'
-	! node_exec cc2 grep -q :10001 /usr/share/ccmgr/ccmgr.yaml || wrong "ccmgr.yaml was edited"
+	if ui_is_old; then
+		! uses_leader_port cc2 || wrong "ccmgr.yaml was edited"
+	else
+		uses_leader_port cc2 || wrong "a later release does not follow the leader"
+	fi
 	shows cc2
 	make_leader cc3
 	shows cc3
@@ -106,7 +112,7 @@ plain_setup() {
 	start_again
 	example "The vendor's plain setup"
 	said '^verify: OK'
-	! node_exec cc2 grep -q :10001 /usr/share/ccmgr/ccmgr.yaml || wrong "ccmgr.yaml was edited"
+	! uses_leader_port cc2 || wrong "ccmgr.yaml was edited"
 	shows cc3 "$SITE:81"
 	make_leader cc2
 	shows cc2 "$SITE:81"
