@@ -114,13 +114,18 @@ def connection(product, _):
     must_match("^HTTP/1.. 200 ", answers(product, False)[0])
 
 
+# Lines are tried side by side, so each controller needs a port of its own, and the one below it.
+RPC_PORTS = {"X-Cmonha-Loopback: yes": "9521", "X-Cmonha-Moved: 1": "9523"}
+
+
 def on_loopback(product, line):
-    """Checks a node whose controller of release 2.6 listens on 127.0.0.1 alone, at a port that no other line uses."""
-    text = cluster_file([("check", "rpc_port", "9521"), ("check", "listener_users", os.geteuid()),
+    """Checks a node whose controller of release 2.6 listens on 127.0.0.1 alone."""
+    port = RPC_PORTS[line]
+    text = cluster_file([("check", "rpc_port", port), ("check", "listener_users", os.geteuid()),
                          ("check", "deadline", "10s")])  # each process has one round, also on a busy machine
     with product.place(text) as place:
         words = [sys.executable, REPOSITORY / "tests/sim/cmon-sim", "--name", "cc1", "--address", "10.0.0.101",
-                 "--no-ha", "--rpc-bind", "127.0.0.1", "--rpc-port", "9521", "--release", "2.6", "--ui-port", "off",
+                 "--no-ha", "--rpc-bind", "127.0.0.1", "--rpc-port", port, "--release", "2.6", "--ui-port", "off",
                  "--state-dir", "."]
         with subprocess.Popen(words, cwd=place.here) as controller:
             end = time.monotonic() + LIMIT_S
@@ -132,5 +137,5 @@ def on_loopback(product, line):
     must_match(f"^{line}\r$", found)
 
 
-HEADER = {"X-Cmonha-Loopback: yes": on_loopback, "X-Cmonha-Moved: 1": on_loopback}
+HEADER = dict.fromkeys(RPC_PORTS, on_loopback)
 INPUT = {"cmonhachk a listening socket": listening, "cmonhachk one connection": connection}
