@@ -94,4 +94,5 @@ led_by $observer
 is_remembered
 is "the majority is not called lost" lists '(.text | contains("majority") | not)'
 exits 0 $observer cmonha-ui history
-says out "there was no leader: $holder was unreachable"
+# A request that is sent when the new leader has been elected, but HAProxy has not yet taken it, adds a second cause.
+is "the outage names the node that was cut off" grep -qE "there was no leader(, no web UI answered)?: $holder was unreachable" out
