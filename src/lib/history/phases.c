@@ -194,7 +194,9 @@ phases_find(const struct spans *spans)
 		if (phase.begin >= phase.end)
 			continue;
 		judge(&cover, &phase);
-		phase.reason_ms = phase.reason ? phase.end - phase.begin : 0;
+		/* Downtime outweighs what is seen briefly as nodes stop or start. */
+		if (phase.reason || phase.causes & OUTAGE_DOWN)
+			phase.reason_ms = phase.end - phase.begin;
 		append(&phases, phase);
 	}
 	settle_disputes(&phases);

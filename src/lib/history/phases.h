@@ -16,7 +16,7 @@ struct phase {
 	enum service_level level; /* never USERS_DISPUTED */
 	unsigned causes;          /* why users were not served */
 	const char *reason;       /* that of one of the spans, or NULL */
-	int64_t reason_ms;        /* how long that has held without a break */
+	int64_t reason_ms;        /* how long that or the downtime has lasted */
 	uint64_t seen_by;         /* a bit for each observer that has found that */
 };
 

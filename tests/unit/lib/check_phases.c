@@ -435,3 +435,40 @@ TEST(a_reason_outlives_its_spans)
 	measure("cc1", SPAN_PASSED, 100, NOW);
 	expect_text("nobody was served (cmon on cc2 was hung)");
 }
+
+/*
+ * Nodes go down and come back one after another, and meanwhile one misses the others.
+ * That is the reason of the outage only if it has lasted longer than the downtime.
+ */
+TEST_EACH(a_reason_must_outlast_the_downtime, 4)
+{
+	static const struct {
+		int64_t down, up;
+		const char *text;
+	} outages[] = {
+	    {202, 900, "nobody was served for 11 min: nodes were down"},
+	    {200, 898, "nobody was served for 11 min: nodes were down"},
+	    {880, 900,
+		"nobody was served for 11 min: nodes were down: cc1 was unreachable"},
+	    {200, 220,
+		"nobody was served for 11 min: nodes were down: cc1 was unreachable"},
+	};
+	const char *const names[] = {"cc2", "cc3"};
+	json_auto_t *list = NULL;
+
+	FOR_EACH_OF (name, names) {
+		measure(*name, SPAN_PASSED, 100, 200);
+		measure(*name, SPAN_FAILED, 200, outages[_i].down);
+		measure(*name, SPAN_DOWN, outages[_i].down, outages[_i].up);
+		measure(*name, SPAN_FAILED, outages[_i].up, 900);
+		measure(*name, SPAN_PASSED, 900, NOW);
+	}
+	FOR_EACH_IN (span, &timeline.spans)
+		if (span->result == SPAN_FAILED)
+			span_set_reason(span->reason, "cc1 was unreachable");
+	merge_timeline(&timeline);
+	list = timeline_list(&timeline, 0);
+	ck_assert_uint_eq(json_array_size(list), 1);
+	ck_assert_str_eq(
+	    member_string(json_array_get(list, 0), "text"), outages[_i].text);
+}
