@@ -239,6 +239,20 @@ TEST(first_verdict_knows_a_moved_controller)
 	fake_cmon_stop(&moved);
 }
 
+TEST(a_closed_port_is_not_flooded_while_the_moved_one_is_silent)
+{
+	struct fake_cmon moved;
+
+	add_moved(&moved);
+	moved.hangs = true;
+	fake_cmon_start(&moved);
+	fake_cmon_stop(&own);
+	run_round_for(SHORT_MS);
+	expect(ROLE_UNKNOWN, REASON_REFUSED);
+	ck_assert_uint_eq(verdict.pings, 1);
+	fake_cmon_stop(&moved);
+}
+
 TEST(silence_at_the_moved_port_delays_no_refusal)
 {
 	struct fake_cmon moved;
