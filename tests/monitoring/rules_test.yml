@@ -635,17 +635,17 @@ tests:
         values: 0+90x12
       - series: haproxy_frontend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_81_write", code="5xx"}
         values: 0+15x12
-      - series: haproxy_backend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_witness_tls", code="5xx"}
+      - series: haproxy_backend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_witness", code="5xx"}
         values: 0+45x12
       - series: haproxy_backend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_81_login", code="5xx"}
         values: 0+15x12
-      - series: haproxy_backend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_81_tls", code="2xx"}
+      - series: haproxy_backend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_81_servers", code="2xx"}
         values: 0+120x12
-      - series: haproxy_backend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_81_tls", code="5xx"}
+      - series: haproxy_backend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_81_servers", code="5xx"}
         values: 0+15x12
       - series: haproxy_backend_http_responses_total{cluster="a", node="cc2", proxy="cmonha_ui_81_tls", code="2xx"}
         values: 7+0x12
-      - series: haproxy_backend_response_time_average_seconds{cluster="a", node="cc1", proxy="cmonha_ui_81_tls"}
+      - series: haproxy_backend_response_time_average_seconds{cluster="a", node="cc1", proxy="cmonha_ui_81_servers"}
         values: 0.25+0x12
       - series: haproxy_backend_response_time_average_seconds{cluster="a", node="cc2", proxy="cmonha_ui_81_tls"}
         values: 9+0x12
