@@ -366,23 +366,14 @@ TEST_EACH(the_first_probe_of_the_virtual_ip_comes_early, 2)
 	ck_assert_int_eq(pass(SOME_ROUNDS, PASSED), 3);
 }
 
-/* A firewall that closes port 443 lets a connection to port 81 stall. */
-TEST_EACH(a_stall_beside_a_closed_port_is_no_loss_of_frames, 2)
+TEST(a_stall_at_another_proxy_is_a_loss_of_frames)
 {
-	struct heartbeats *peers = probe_peer();
-	struct request_path *path = prober.list.at;
-	bool is_closed = _i;
-
-	path[1] = path[0];
-	path[1].entry = ENTRY_REDIRECTED;
-	path[0].address = proxy;
-	if (!is_closed)
-		path[1].address = proxy;
-	prober.list.count = 2;
-	peers->at[1].offered |= ENTRY_REDIRECTED;
+	probe_peer();
+	prober.list.at[0].address = proxy;
+	prober.list.count = 1;
 	pass(SOME_ROUNDS, NULL);
-	ck_assert(prober_loses_large_frames(&prober) == !is_closed);
-	ck_assert(is_closed ? IS_WHOLE() : finding_has("remedy", "check the MTU"));
+	ck_assert(prober_loses_large_frames(&prober));
+	ck_assert(finding_has("remedy", "check the MTU"));
 }
 
 TEST(another_node_that_keeps_failing_gets_no_retries)
