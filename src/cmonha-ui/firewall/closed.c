@@ -3,7 +3,6 @@
 #include "cluster/finding.h"
 #include "firewall/flows.h"
 #include "firewall/site_rules.h"
-#include "plan/default_ports.h"
 
 /* No user comes from these bridges of Docker, Podman, libvirt and LXD. */
 #define BRIDGES "docker br- podman cni virbr lxdbr"
@@ -91,10 +90,6 @@ closed_find(const struct cluster *cluster, const struct node *self,
 	flow_list_format("", &search.entrances, &ports);
 	FOR_EACH_IN (forward, &cluster->forwards)
 		ports_add(&search.entrances, forward->listen);
-	/* An own or a held table of 0.17.0 shows the firewall HAProxy's ports. */
-	if (json_object_get(ruleset.chains, "inet cmonha_ui to_haproxy") &&
-	    !json_object_get(ruleset.chains, "inet cmonha_ui nodes_only"))
-		ports_add(&search.entrances, REDIRECT_TLS_PORT);
 	firewall = find_firewall(&ruleset);
 	if (firewall && site_rules_visit(&ruleset, try_rule, &search) &&
 	    search.refuses_all_ports && !search.admits_users)

@@ -3,7 +3,6 @@
 #include <sysexits.h>
 
 #include "base/file.h"
-#include "compat/hold.h"
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/server_state.h"
 #include "hooks/start_guard.h"
@@ -65,13 +64,10 @@ link_in_chroot(const struct machine *machine, const char *name)
 static int
 prepare_haproxy(const struct machine *machine)
 {
-	AUTO_FREE struct applied *applied = applied_read(machine->root);
-
 	if (link_in_chroot(machine, "peers.sock") < 0)
 		return EX_OSERR;
-	restriction_publish(machine->root, HAPROXY_CFG, &applied->cluster);
-	if (!hold_passes_tls_through(machine))
-		renew_certificate(machine);
+	restriction_publish(machine->root, HAPROXY_CFG);
+	renew_certificate(machine);
 	return users_file_publish(machine);
 }
 

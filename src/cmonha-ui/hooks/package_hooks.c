@@ -6,7 +6,6 @@
 #include "apply/outdated.h"
 #include "apply/trigger.h"
 #include "cluster/login_keys.h"
-#include "compat/hold.h"
 #include "deploy/systemd.h"
 #include "host/inspection_report.h"
 #include "plan/applied.h"
@@ -89,7 +88,6 @@ hook_installed(const struct machine *machine)
 		if (status == 0)
 			hook_next_step(machine);
 	} else if (has_file || machine_has(machine, CLUSTER_FILE_APPLIED)) {
-		hold_prepare(machine);
 		/* dpkg calls no trigger for what it upgraded before this package. */
 		run_installed_programs(machine);
 		report_needed_edits(machine);

@@ -14,10 +14,10 @@ publish(const char *path, bool applies)
 }
 
 void
-restriction_publish(const char *root, const char *name, const struct cluster *cluster)
+restriction_publish(const char *root, const char *name)
 {
 	AUTO(text) content = {0};
-	bool is_restricted = false, has_default_port = false, ends_tls = false;
+	bool is_restricted = false, has_default_port = false;
 
 	file_read_below(root, name, &content);
 	FOR_EACH_LINE (line, text_string(&content)) {
@@ -31,9 +31,7 @@ restriction_publish(const char *root, const char *name, const struct cluster *cl
 		    (*bind.address != '/' && bind_line_has(bind, "accept-proxy"));
 		has_default_port |= bind_line_has_port(bind, REDIRECT_TLS_PORT) ||
 				    bind_line_has_port(bind, REDIRECT_HTTP_PORT);
-		ends_tls |= bind_line_has(bind, "ssl");
 	}
-	is_restricted |= !ends_tls && cluster_ports(cluster, PORT_UI).count > 0;
 	publish(BELOW(root, RESTRICTION_FILE), is_restricted);
 	publish(BELOW(root, NEEDS_PORT_FILE), !has_default_port);
 }

@@ -9,9 +9,8 @@
 #include <stdbool.h>
 
 #include "base/paths.h"
-#include "cluster/cluster.h"
 
-/* HAProxy demands a client certificate or the PROXY protocol, or ends no TLS. */
+/* HAProxy demands a client certificate or the PROXY protocol. */
 #define RESTRICTION_FILE RUNTIME_DIRECTORY "/haproxy.restricted"
 /*
  * HAProxy does not listen where ports 443 and 80 are redirected, so URLs need a port.
@@ -19,8 +18,7 @@
 #define NEEDS_PORT_FILE RUNTIME_DIRECTORY "/haproxy.needs-port"
 
 /* Creates or removes these files below `root`, as the configuration `name` requires. */
-void
-restriction_publish(const char *root, const char *name, const struct cluster *cluster);
+void restriction_publish(const char *root, const char *name);
 
 /* Returns whether this host can redirect ports 443 and 80 to its HAProxy. */
 bool restriction_allows_default_ports(const char *root);

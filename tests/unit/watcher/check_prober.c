@@ -25,9 +25,8 @@
 #define SOME_ROUNDS (3 * PROBER_ROUND_SECONDS)
 #define CLIENTS_MAX 32
 #define TLS_RECORD  0x16 /* the first byte of a handshake */
-/* The watcher looks for these lines in haproxy.cfg. */
-#define PROBED                                                                         \
-	"bind /run/tls.sock ssl crt haproxy.pem\nacl probe dst " PROBE_SOURCE "\n"
+/* The watcher looks for this line in haproxy.cfg. */
+#define PROBED "acl probe dst " PROBE_SOURCE "\n"
 
 static struct prober prober;
 static struct applied applied;
