@@ -41,6 +41,7 @@ class Recovery(unittest.TestCase):
             (cluster(leader=None), "no controller leads"),
             (cluster(service={"served": False}), "not served"),
             (cluster(**problem("vip")), "(vip)"),
+            (cluster({**WELL, **problem("not-upgraded")}, **problem("node")), "(not-upgraded)"),
         ]:
             self.assertIn(words, "".join(recovery.obstacles(status, {"full"}, "cc2")))
 

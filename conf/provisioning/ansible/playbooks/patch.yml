@@ -19,7 +19,6 @@
       cmonha_ui_patch_timeout: '{{ cmonha_ui_patch_timeout | default(900) }}'
       cmonha_ui_patch_settle: '{{ cmonha_ui_patch_settle | default(10) }}'
       cmonha_ui_patch_ignore: '{{ cmonha_ui_patch_ignore | default([]) }}'
-      cmonha_ui_ready_for_0_18: '{{ cmonha_ui_ready_for_0_18 | default(false) }}'
     # Validation converts no value, and the filter "bool" knows fewer spellings than it accepts.
     __cmonha_ui_reboots: "{{ __cmonha_ui_given.cmonha_ui_patch_reboot | string | trim | lower in ['true', 't', 'yes', 'y', 'on', '1', '1.0'] }}"
     __cmonha_ui_packages: "{{ [__cmonha_ui_given.cmonha_ui_patch_packages] | flatten | join(',') | regex_findall('[^, ]+') }}"
@@ -37,7 +36,6 @@
           cmonha_ui_patch_timeout: {type: int}
           cmonha_ui_patch_settle: {type: int}
           cmonha_ui_patch_ignore: {type: list, elements: str}
-          cmonha_ui_ready_for_0_18: {type: bool}
         provided_arguments: '{{ __cmonha_ui_given }}'
 
     - name: Begin with all nodes

@@ -19,13 +19,13 @@ STATUS_COMMAND = ["/usr/sbin/cmonha-ui", "status", "--cluster", "--json"]
 NODE_FILE = pathlib.Path("/var/lib/cmonha-ui/node")
 STATUS_SECONDS = 60
 POLL_SECONDS = 2
-# Patching cures the first two kinds of problem. A node with the third serves with its earlier files.
-NO_OBSTACLES = {"versions-differ", "outdated", "not-upgraded"}
+# Going on with the updates and reboots is the remedy for these kinds of problem.
+CURED_BY_PATCHING = {"versions-differ", "outdated"}
 
 
 def describe(problems: list[dict[str, Any]], ignored: set[str]) -> list[str]:
     return [f"{problem['text']} ({problem['kind']})" for problem in problems
-            if problem["kind"] not in ignored | NO_OBSTACLES]
+            if problem["kind"] not in ignored | CURED_BY_PATCHING]
 
 
 def node_obstacles(status: dict[str, Any], ignored: set[str], may_be_drained: bool) -> Iterator[str]:

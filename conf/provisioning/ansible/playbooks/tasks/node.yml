@@ -8,14 +8,6 @@
       ansible.builtin.include_tasks: '{{ __cmonha_ui_found.manager }}.yml'
       when: __cmonha_ui_packages != []
 
-    - name: Prepare the end of an upgrade from cmonha-ui 0.17.0 or older
-      ansible.builtin.import_tasks: ../../roles/cmonha_ui/tasks/hold.yml
-
-    - name: Finish that upgrade
-      ansible.builtin.command: /usr/sbin/cmonha-ui apply
-      when: __cmonha_ui_ends_hold
-      changed_when: true
-
     - name: Reboot if the cluster can still spare the node
       when: __cmonha_ui_reboots
       block:

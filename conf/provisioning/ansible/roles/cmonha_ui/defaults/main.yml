@@ -7,7 +7,6 @@ cmonha_ui_repository: ''
 cmonha_ui_key: ''
 cmonha_ui_package: ''
 cmonha_ui_version: ''
-cmonha_ui_ready_for_0_18: false
 
 # With null, these keep the value that the cluster has.
 cmonha_ui_forward: null

@@ -34,12 +34,6 @@ argument_specs:
           - The version to upgrade or downgrade to, such as C(0.9.0), or C(latest).
           - By default an installed version stays, and a new node gets the latest.
         type: str
-      cmonha_ui_ready_for_0_18:
-        description:
-          - Finishes the upgrade from 0.17.0 or older, after which a proxy keeps its earlier files.
-          - First do the steps that NEWS.md has for those versions. The role does not do them for you.
-        type: bool
-        default: false
       cmonha_ui_vip:
         description: The virtual IP as ADDRESS or ADDRESS/LENGTH, a list of them, or none behind a load balancer. It is required unless all nodes are absent.
         type: raw

@@ -53,9 +53,6 @@
       ansible.builtin.fail:
         msg: '{{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) }}'
 
-- name: Prepare the end of an upgrade from 0.17.0 or older
-  ansible.builtin.import_tasks: hold.yml
-
 - name: Apply the files
   vars:
     # The filter "bool" knows fewer spellings than the validation of a boolean accepts.
@@ -66,9 +63,8 @@
       when: __cmonha_ui_forces | bool
       changed_when: false
 
-    # The files of a held node always differ. Only a new file is then applied, which cmonha-ui refuses with the reason.
     - name: Apply the file
       ansible.builtin.command: /usr/sbin/cmonha-ui apply {{ '--force' if __cmonha_ui_forces | bool else '' }}
-      when: __cmonha_ui_diff is skipped or ((__cmonha_ui_diff.rc == 1 or __cmonha_ui_forces | bool) and not __cmonha_ui_stays_held)
+      when: __cmonha_ui_diff is skipped or __cmonha_ui_diff.rc == 1 or __cmonha_ui_forces | bool
       register: __cmonha_ui_applied
       changed_when: true
