@@ -25,7 +25,7 @@ $(OLD_DEB):
 	$(Q)mv $(@D)/source-$*/cmonha-ui_*.deb $@ && rm -rf $(@D)/source-$*
 	@echo $@
 
-rpm-old: $(foreach version,0.17.0 $(PREVIOUS),$(subst %,$(version),$(OLD_RPM))) ## Build the RPM packages of 0.17.0, which is held, and of the previous version into build/old-rpm/, from the history
+rpm-old: $(subst %,$(PREVIOUS),$(OLD_RPM)) ## Build the RPM package of the previous version into build/old-rpm/, from the history
 # It is built from its own spec file, and against the stubs.
 $(OLD_RPM): $(RPM_STUBS)/done
 	$(OLD_SOURCES)

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Unprivileged containers with version 0.17.0 are held, and the printed command finishes their upgrade.
+# Unprivileged containers with version 0.17.0 get new files at the upgrade, and serve users after one restart of HAProxy.
 # Hosts in a user namespace are such containers. They have no package manager, so the files are unpacked and the packages' scripts
 # are run by hand.
 # Needs: hosts
@@ -8,7 +8,7 @@
 
 old=$(find "$repository/build/old" -name 'cmonha-ui_0.17.0_*.deb' 2>/dev/null)
 if ! uses_nat || [ -z "$old" ]; then
-	skip "a container's upgrade: make check-long ONLY=cli/held-container builds the old version, and provides the containers"
+	skip "a container's upgrade: make check-long ONLY=cli/older-container builds the old version, and provides the containers"
 	return
 fi
 
@@ -36,22 +36,15 @@ says out 0.17.0
 eventually "the old version serves the user past the firewall" is_served
 
 for node in cc3 cc2 cc1; do
+	exits 0 "$node" nft add rule inet site input ip saddr 10.0.0.50 tcp dport '{ 80, 443 }' accept
 	tar -c -C "${tool%/*}/installed" usr | host exec "$node" tar -x --keep-directory-symlink -C /
 	exits 0 "$node" systemctl daemon-reload
 	exits 0 "$node" cmonha-ui hook installed
-	command=$(grep -o '"touch [^"]*"' err | tr -d '"')
-	# systemd would start the services again that have exited for their replaced programs, and the queued inspection.
+	is "$node has new files" host exec "$node" grep -q tproxy /etc/cmonha-ui/address.nft
+	# systemd would start the services again that have exited for their replaced programs, and load the table with HAProxy.
 	exits 0 "$node" systemctl start cmonha-ui-watch cmonha-ui-history
-	exits 0 "$node" cmonha-ui hook inspect
-	is "$node says that it is held" reports "$node" 'any(.problems[]; .kind == "not-upgraded")'
-	is "the user is served while $node is held" is_served
-done
-
-for node in cc3 cc2 cc1; do
-	exits 0 "$node" nft add rule inet site input ip saddr 10.0.0.50 tcp dport '{ 80, 443 }' accept
-	# The hosts do not run the job by which HAProxy's reload loads the table, and the apply waits until users are served.
-	exits 0 "$node" sh -c "{ $command; } & until grep -q tproxy /etc/cmonha-ui/address.nft; do sleep 0.2; done
-		systemctl reload cmonha-ui-address && wait \$!"
+	exits 0 "$node" systemctl reload cmonha-ui-address
+	exits 0 "$node" systemctl restart cmonha-ui-haproxy
 	eventually "$node redirects by tproxy" host exec "$node" sh -c 'nft list table inet cmonha_ui | grep -q tproxy'
 	eventually "the user is served after the upgrade of $node" is_served
 done
