@@ -20,7 +20,7 @@
  *	planned          the same for the outages that a drained node has caused
  *	unknown          the same for the times that no node has measured
  *	overflows        the beginning of each day that has lost records
- *	nodes            see lanes.h
+ *	nodes            see state_timeline.h
  *	incidents        see incident.h; the latest `most`, the oldest first
  *	balanced         true with vip = none, and otherwise absent
  *	due_ms           when a drain expires, which changes this without an event; or 0

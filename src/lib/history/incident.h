@@ -24,7 +24,7 @@ struct incident {
 	bool is_ongoing;    /* the outage lasts beyond the end of the timeline */
 	bool is_unmeasured; /* an outage could have gone unseen */
 	struct move leader, holder;
-	node_set lost, away_before;
+	node_set lost, down_before;
 	/* Their users have waited for the load balancer, which no node measures. */
 	node_set lost_proxies;
 };

@@ -97,7 +97,7 @@ static int64_t
 find_known_since(const struct timeline *timeline)
 {
 	const struct event *first = NULL;
-	int64_t led = 0, held = 0;
+	int64_t first_leader = 0, first_holder = 0;
 
 	FOR_EACH_IN (event, timeline) {
 		if (!is_of_old_watcher(event))
@@ -105,12 +105,14 @@ find_known_since(const struct timeline *timeline)
 		first = first ? first : event;
 		if (event->kind == EVENT_OUTAGE)
 			return MIN(first->time, event->time - event->duration);
-		if (!led && event->kind == EVENT_LEADER && event->node != NOBODY)
-			led = event->time;
-		if (!held && event->kind == EVENT_ADDRESS_TAKEN)
-			held = event->time;
-		if (led && held && first->kind == EVENT_STARTED && !first->served_until)
-			return MAX(led, held);
+		if (!first_leader && event->kind == EVENT_LEADER &&
+		    event->node != NOBODY)
+			first_leader = event->time;
+		if (!first_holder && event->kind == EVENT_ADDRESS_TAKEN)
+			first_holder = event->time;
+		if (first_leader && first_holder && first->kind == EVENT_STARTED &&
+		    !first->served_until)
+			return MAX(first_leader, first_holder);
 	}
 	return first ? first->time : 0;
 }

@@ -5,7 +5,7 @@
 #include "base/clock.h"
 #include "base/member.h"
 #include "history/records.h"
-#include "history/lanes.h"
+#include "history/state_timeline.h"
 #include "overview/html.h"
 
 /*
@@ -28,17 +28,17 @@ static const struct shape served = {"served", "served", 11, 6},
 			  outage = {"outage", "outage", 1, 26},
 			  planned = {"planned", "planned outage", 7, 14},
 			  unknown = {"unknown", "unknown", 13, 2};
-static const struct shape states[LANES] = {
-    [LANE_LED] = {"led", "leader", 4, 10},
-    [LANE_HELD] = {"held", "held the virtual IP", 19, 4},
-    [LANE_DRAINED] = {"drained", "drained", 1, 26},
-    [LANE_AWAY] = {"away", "down", 1, 26},
+static const struct shape states[STATE_COUNT] = {
+    [STATE_LEADER] = {"led", "leader", 4, 10},
+    [STATE_ACTIVE] = {"held", "held the virtual IP", 19, 4},
+    [STATE_DRAINED] = {"drained", "drained", 1, 26},
+    [STATE_DOWN] = {"away", "down", 1, 26},
 };
 
 static const char *
 name_shape(const struct shape *shape, const struct review *review)
 {
-	return shape == &states[LANE_HELD] &&
+	return shape == &states[STATE_ACTIVE] &&
 		       member_is_true(review->analysis, "balanced")
 		   ? "took users"
 		   : shape->words;
@@ -189,13 +189,13 @@ add_node(struct text *page, const struct review *review, const char *name)
 	const struct pen pen = {.page = &boxes, .review = review};
 
 	/* Shapes that cover the whole lane are drawn first, below the others. */
-	for (enum lane lane = LANES; lane-- > 0;) {
-		int64_t total =
-		    draw_all(pen, &states[lane], member(own, lane_name(lane)), NULL);
+	for (enum timeline_state state = STATE_COUNT; state-- > 0;) {
+		int64_t total = draw_all(
+		    pen, &states[state], member(own, timeline_state_name(state)), NULL);
 
 		if (!total)
 			continue;
-		text_add_item(&words, name_shape(&states[lane], review));
+		text_add_item(&words, name_shape(&states[state], review));
 		text_addf(&words, " for ");
 		event_words_add_duration(&words, total);
 	}
@@ -239,8 +239,8 @@ static void
 add_legend(struct text *page, const struct review *review)
 {
 	const struct shape *const shapes[] = {&served, &outage, &planned, &unknown,
-	    &states[LANE_LED], &states[LANE_HELD], &states[LANE_DRAINED],
-	    &states[LANE_AWAY]};
+	    &states[STATE_LEADER], &states[STATE_ACTIVE], &states[STATE_DRAINED],
+	    &states[STATE_DOWN]};
 
 	text_addf(page, "<figcaption>");
 	FOR_EACH_OF (shape, shapes) {

@@ -60,9 +60,9 @@ expect(const char *wanted)
 	expect_during(0, wanted);
 }
 
-/* Checks the times of a node's lane, which `wanted` gives in seconds. */
+/* Checks the times of a node's state, which `wanted` gives in seconds. */
 static void
-expect_lane(const char *path, const char *wanted)
+expect_state(const char *path, const char *wanted)
 {
 	json_auto_t *analysis = make();
 	AUTO(text) times = {0};
@@ -148,11 +148,11 @@ TEST(a_night)
 	    "1100 [44 s] cc2 stopped leading, while cc1 was down; leader cc2 -> cc3; "
 	    "fully recovered after 3 min 3 s\n"
 	    "2000 [13 s] no web UI answered\n");
-	expect_lane("cc1.led", "95 1000");
-	expect_lane("cc1.held", "100 1000");
-	expect_lane("cc1.away", "1000 1283");
-	expect_lane("cc2.held", "1002");
-	expect_lane("cc3.led", "1144");
+	expect_state("cc1.led", "95 1000");
+	expect_state("cc1.held", "100 1000");
+	expect_state("cc1.away", "1000 1283");
+	expect_state("cc2.held", "1002");
+	expect_state("cc3.led", "1144");
 	expect_total(0, 0,
 	    "99.36 %, 3 outages, 1 min 3 s in all, the longest 44 s; 0 s unknown");
 	expect_total(1140000, 0,
@@ -175,7 +175,7 @@ TEST(a_drain_and_its_reboot_are_one)
 	    "1000 [5 s (planned)] cc1 was drained by root (kernel); then cc1 was down; "
 	    "leader cc1 -> cc3; virtual IP cc1 -> cc2; downtime from "
 	    "1970-01-01 00:18:40 UTC; fully recovered after 5 min\n");
-	expect_lane("cc1.drained", "1000 1300");
+	expect_state("cc1.drained", "1000 1300");
 	expect_total(0, 0, "99.949 %, 1 outage of 5 s; 5 s planned; 0 s unknown");
 }
 
@@ -189,7 +189,7 @@ TEST_EACH(a_drain_does_not_excuse_another_node, 2)
 		ck_assert_uint_eq(json_array_size(member(analysis, "outages")), 2);
 		ck_assert_uint_eq(json_array_size(member(analysis, "planned")), 0);
 	}
-	expect_lane("cc3.drained", "1000 1600");
+	expect_state("cc3.drained", "1000 1600");
 }
 
 TEST(a_drain_does_not_excuse_what_merely_follows_it)
@@ -222,9 +222,9 @@ TEST(a_node_that_is_cut_off_is_not_believed)
 	add(1060, "cc3", "outage", NULL, "'duration_ms':60000");
 	add(1061, "cc3", "address-released", "cc3", "");
 	expect("1001 [none] cc3 was lost; fully recovered after 59 s\n");
-	expect_lane("cc1.away", "");
-	expect_lane("cc1.led", "95");
-	expect_lane("cc1.held", "100");
+	expect_state("cc1.away", "");
+	expect_state("cc1.led", "95");
+	expect_state("cc1.held", "100");
 }
 
 TEST_EACH(all_nodes_were_down, 2)
@@ -240,8 +240,8 @@ TEST_EACH(all_nodes_were_down, 2)
 	boot(4100, "cc3", "cc2");
 	expect("1000 [50 min] nodes were down; then cc3 was lost; leader cc1 -> cc2; "
 	       "virtual IP cc1 -> cc2; fully recovered after 51 min\n");
-	expect_lane("cc1.away", "1000 4001");
-	expect_lane("cc1.held", "100 1000");
+	expect_state("cc1.away", "1000 4001");
+	expect_state("cc1.held", "100 1000");
 	expect_total(0, 0, "69.6 %, 1 outage of 50 min; 0 s unknown");
 }
 
@@ -551,5 +551,5 @@ TEST(a_lost_proxy_has_an_unknown_cost_unless_it_was_drained)
 	expect(
 	    "300 [unknown] cc3 stopped taking users; it is unknown how long the users of cc3 waited\n"
 	    "500 [none (planned)] cc3 was drained by root; still degraded\n");
-	expect_lane("cc3.held", "200 300 400 501");
+	expect_state("cc3.held", "200 300 400 501");
 }
