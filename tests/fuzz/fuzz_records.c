@@ -20,10 +20,10 @@ show(const struct timeline *timeline)
 	    analysis_make(timeline, three_nodes(), 0, NOW, SIZE_MAX);
 	const struct page_view view = {.node = "cc1",
 	    .second = NOW / 1000,
-	    .review = {.analysis = analysis, .until = NOW}};
+	    .range = {.analysis = analysis, .until = NOW}};
 	json_auto_t *found = json_pack("{s:o, s:o, s:o}", "events",
-	    timeline_list(timeline, 0), "availability", availability_make(&view.review),
-	    "incidents", availability_list_incidents(&view.review, SIZE_MAX));
+	    timeline_list(timeline, 0), "availability", availability_make(&view.range),
+	    "incidents", availability_list_incidents(&view.range, SIZE_MAX));
 	double percent = json_number_value(member(found, "availability.percent"));
 	AUTO(text) printed = {0}, page = {0};
 

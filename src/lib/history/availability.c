@@ -23,20 +23,20 @@ period_find(const char *name)
 }
 
 int64_t
-review_known_since(const struct review *review)
+time_range_known_since(const struct time_range *range)
 {
-	int64_t known = member_integer(review->analysis, "known_since_ms");
+	int64_t known = member_integer(range->analysis, "known_since_ms");
 
-	return known ? MIN(MAX(known, review->since), review->until) : review->until;
+	return known ? MIN(MAX(known, range->since), range->until) : range->until;
 }
 
 int64_t
-review_known_until(const struct review *review)
+time_range_known_until(const struct time_range *range)
 {
-	if (!review->unknown_since)
-		return review->until;
+	if (!range->unknown_since)
+		return range->until;
 	return MAX(
-	    MIN(review->unknown_since, review->until), review_known_since(review));
+	    MIN(range->unknown_since, range->until), time_range_known_since(range));
 }
 
 struct tally {
@@ -57,11 +57,11 @@ count_span(struct tally *tally, int64_t begin, int64_t end)
 }
 
 static struct tally
-count_spans(const struct review *review, const char *name)
+count_spans(const struct time_range *range, const char *name)
 {
-	const json_t *spans = member(review->analysis, name);
-	struct tally tally = {
-	    .since = review_known_since(review), .until = review_known_until(review)};
+	const json_t *spans = member(range->analysis, name);
+	struct tally tally = {.since = time_range_known_since(range),
+	    .until = time_range_known_until(range)};
 
 	for (size_t i = 0; i + 1 < json_array_size(spans); i += 2)
 		count_span(&tally, json_integer_value(json_array_get(spans, i)),
@@ -70,14 +70,14 @@ count_spans(const struct review *review, const char *name)
 }
 
 static json_t *
-list_overflowed_days(const struct review *review)
+list_overflowed_days(const struct time_range *range)
 {
 	json_t *days = json_array();
 	char stamp[CLOCK_STAMP_MAX];
 
-	FOR_EACH_ITEM (day, member(review->analysis, "overflows"))
-		if (json_integer_value(day) + DAY_MS > review->since &&
-		    json_integer_value(day) < review->until)
+	FOR_EACH_ITEM (day, member(range->analysis, "overflows"))
+		if (json_integer_value(day) + DAY_MS > range->since &&
+		    json_integer_value(day) < range->until)
 			json_array_append_new(
 			    days, json_string(clock_format_as(
 				      json_integer_value(day) / 1000, "%F", stamp)));
@@ -85,25 +85,25 @@ list_overflowed_days(const struct review *review)
 }
 
 json_t *
-availability_make(const struct review *review)
+availability_make(const struct time_range *range)
 {
-	struct tally all = count_spans(review, "outages");
-	int64_t known = all.until - all.since - count_spans(review, "unknown").total;
-	int64_t since = review->since ? MIN(review->since, review->until) : all.since;
-	int64_t unserved = member_integer(review->analysis, "unserved_since_ms");
+	struct tally all = count_spans(range, "outages");
+	int64_t known = all.until - all.since - count_spans(range, "unknown").total;
+	int64_t since = range->since ? MIN(range->since, range->until) : all.since;
+	int64_t unserved = member_integer(range->analysis, "unserved_since_ms");
 
 	if (unserved)
 		count_span(&all, unserved, all.until);
 	return json_pack("{s:I, s:I, s:I, s:o?, s:I, s:I, s:I, s:I, s:I, s:o, s:O*}",
-	    "since_ms", (json_int_t)since, "until_ms", (json_int_t)review->until,
-	    "unknown_ms", (json_int_t)(review->until - since - known), "percent",
+	    "since_ms", (json_int_t)since, "until_ms", (json_int_t)range->until,
+	    "unknown_ms", (json_int_t)(range->until - since - known), "percent",
 	    known ? json_real(100.0 * (double)(known - all.total) / (double)known)
 		  : NULL,
 	    "outages", all.count, "outage_ms", all.total, "planned_ms",
-	    count_spans(review, "planned").total, "longest_ms", all.longest,
+	    count_spans(range, "planned").total, "longest_ms", all.longest,
 	    "known_since_ms", (json_int_t)all.since, "overflowed_days",
-	    list_overflowed_days(review), "balanced",
-	    member(review->analysis, "balanced"));
+	    list_overflowed_days(range), "balanced",
+	    member(range->analysis, "balanced"));
 }
 
 /* Rounds down, so that only a period without any outage has 100 %. */
@@ -172,10 +172,10 @@ availability_add_gaps(struct text *text, const json_t *availability)
 }
 
 static void
-add_ongoing(json_t *list, const struct review *review, int64_t since)
+add_ongoing(json_t *list, const struct time_range *range, int64_t since)
 {
-	const char *cause = review->cause ? review->cause : "nobody is served";
-	const char *reason = member_text(review->analysis, "unserved_reason");
+	const char *cause = range->cause ? range->cause : "nobody is served";
+	const char *reason = member_text(range->analysis, "unserved_reason");
 	json_t *found = NULL;
 
 	FOR_EACH_ITEM (incident, list)
@@ -192,32 +192,32 @@ add_ongoing(json_t *list, const struct review *review, int64_t since)
 		json_object_set_new(found, "text",
 		    json_sprintf("%s (%s)", member_string(found, "text"), reason));
 	member_set_integer(
-	    found, "waited_ms", MAX(review_known_until(review) - since, 1));
+	    found, "waited_ms", MAX(time_range_known_until(range) - since, 1));
 	member_set_integer(found, "outage_began_ms", since);
 	json_object_set_new(found, "whole_ms", json_null());
 	member_set_bool(found, "ongoing", true);
 }
 
 json_t *
-availability_list_incidents(const struct review *review, size_t most)
+availability_list_incidents(const struct time_range *range, size_t most)
 {
-	const json_t *all = member(review->analysis, "incidents");
-	int64_t unserved = member_integer(review->analysis, "unserved_since_ms");
+	const json_t *all = member(range->analysis, "incidents");
+	int64_t unserved = member_integer(range->analysis, "unserved_since_ms");
 	json_t *list = json_array();
 
 	for (size_t i = json_array_size(all);
 	     i-- > 0 && json_array_size(list) < most;) {
 		json_t *incident = json_array_get(all, i);
 
-		if (member_integer(incident, "began_ms") < review->since &&
+		if (member_integer(incident, "began_ms") < range->since &&
 		    member_integer(incident, "outage_began_ms") +
 			    member_integer(incident, "waited_ms") <=
-			review->since)
+			range->since)
 			continue;
 		json_array_insert_new(list, 0, json_copy(incident));
 	}
-	if (unserved && unserved < review->until && review->since <= review->until)
-		add_ongoing(list, review, unserved);
+	if (unserved && unserved < range->until && range->since <= range->until)
+		add_ongoing(list, range, unserved);
 	return list;
 }
 

@@ -19,7 +19,7 @@ extern const struct period {
 const struct period *period_find(const char *name);
 
 /* Times are milliseconds since the Epoch. */
-struct review {
+struct time_range {
 	const json_t *analysis; /* NULL: nothing is recorded */
 	int64_t since, until;   /* `since` 0: from the oldest record on */
 	int64_t unknown_since;  /* when the analysis became outdated, or 0 */
@@ -30,17 +30,17 @@ struct review {
  * Returns when the recorded part of the period begins, or the period's end if nothing
  * is recorded.
  */
-int64_t review_known_since(const struct review *review);
+int64_t time_range_known_since(const struct time_range *range);
 
 /* Returns when the recorded part of the period ends. */
-int64_t review_known_until(const struct review *review);
+int64_t time_range_known_until(const struct time_range *range);
 
 /*
  * Returns {since_ms, until_ms, unknown_ms, percent, outages, outage_ms, planned_ms,
  * longest_ms, known_since_ms, overflowed_days} for json_decref(), as cmonha-ui(8)
  * documents it.
  */
-json_t *availability_make(const struct review *review);
+json_t *availability_make(const struct time_range *range);
 
 /*
  * The first appends "99.97 %" or "unknown". The second appends a text such as "2
@@ -56,7 +56,7 @@ void availability_add_outages(struct text *text, const json_t *availability);
 void availability_add_gaps(struct text *text, const json_t *availability);
 
 /* Returns a new array of the period's latest `most` incidents. */
-json_t *availability_list_incidents(const struct review *review, size_t most);
+json_t *availability_list_incidents(const struct time_range *range, size_t most);
 
 /* Appends the downtime of an incident: "6 s", "5 s (planned)", "none" or "unknown". */
 void availability_add_wait(struct text *text, const json_t *incident);

@@ -72,12 +72,12 @@ summary_find_service(const char *root)
 	    member_is_true(live, "disputed"), "url", member_text(live, "url"));
 }
 
-struct review
-summary_review(const char *root)
+struct time_range
+summary_time_range(const char *root)
 {
 	json_auto_t *live = live_read(root);
 
-	return (struct review){.analysis = summary_read(root),
+	return (struct time_range){.analysis = summary_read(root),
 	    .until = live_now(live),
 	    .unknown_since = live_find_unknown_since(root)};
 }
@@ -85,14 +85,14 @@ summary_review(const char *root)
 json_t *
 summary_list_periods(const char *root)
 {
-	struct review review = summary_review(root);
+	struct time_range range = summary_time_range(root);
 	json_t *list = json_array();
 
 	for (const struct period *period = periods; period->name; period++) {
 		json_t *availability;
 
-		review.since = review.until - period->length;
-		availability = availability_make(&review);
+		range.since = range.until - period->length;
+		availability = availability_make(&range);
 		member_set_string(availability, "period", period->name);
 		member_set_integer(availability, "recorded_ms",
 		    period->length - member_integer(availability, "unknown_ms"));

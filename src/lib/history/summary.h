@@ -37,10 +37,10 @@ const json_t *summary_read(const char *root);
 json_t *summary_find_service(const char *root);
 
 /*
- * Returns a review of the summary that ends now. It is valid for as long as the result
- * of summary_read().
+ * Returns a time range of the summary that ends now. It is valid for as long as the
+ * result of summary_read().
  */
-struct review summary_review(const char *root);
+struct time_range summary_time_range(const char *root);
 
 /* Returns a new array of the availability of each period, with its name in `period`. */
 json_t *summary_list_periods(const char *root);

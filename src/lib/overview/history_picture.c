@@ -36,10 +36,10 @@ static const struct shape states[STATE_COUNT] = {
 };
 
 static const char *
-name_shape(const struct shape *shape, const struct review *review)
+name_shape(const struct shape *shape, const struct time_range *range)
 {
 	return shape == &states[STATE_ACTIVE] &&
-		       member_is_true(review->analysis, "balanced")
+		       member_is_true(range->analysis, "balanced")
 		   ? "took users"
 		   : shape->words;
 }
@@ -47,16 +47,16 @@ name_shape(const struct shape *shape, const struct review *review)
 /* Draws the spans of one shape, which come in their order. */
 struct pen {
 	struct text *page;
-	const struct review *review;
+	const struct time_range *range;
 	const struct shape *shape;
 	int from, to; /* the span that is not drawn yet; `to` is 0 if there is none */
 	int64_t total;
 };
 
 static int
-place(const struct review *review, int64_t time)
+place(const struct time_range *range, int64_t time)
 {
-	return (int)((time - review->since) * STEPS / (review->until - review->since));
+	return (int)((time - range->since) * STEPS / (range->until - range->since));
 }
 
 static void
@@ -81,16 +81,16 @@ draw(struct pen *pen, int64_t begin, int64_t end)
 {
 	int from;
 
-	begin = MAX(begin, pen->review->since);
-	end = MIN(end, pen->review->until);
+	begin = MAX(begin, pen->range->since);
+	end = MIN(end, pen->range->until);
 	if (begin >= end)
 		return;
 	pen->total += end - begin;
-	from = MIN(place(pen->review, begin), STEPS - 1);
+	from = MIN(place(pen->range, begin), STEPS - 1);
 	if (from > pen->to + GAP)
 		lift(pen);
 	pen->from = pen->to ? pen->from : from;
-	pen->to = MAX(MAX(pen->to, place(pen->review, end)), from + 1);
+	pen->to = MAX(MAX(pen->to, place(pen->range, end)), from + 1);
 }
 
 static int64_t
@@ -136,9 +136,9 @@ draw_all(
 static void
 draw_coverage(struct pen pen)
 {
-	const json_t *gaps = member(pen.review->analysis, "unknown");
-	int64_t from = review_known_since(pen.review),
-		until = review_known_until(pen.review);
+	const json_t *gaps = member(pen.range->analysis, "unknown");
+	int64_t from = time_range_known_since(pen.range),
+		until = time_range_known_until(pen.range);
 
 	draw_once(pen, &unknown, 0, from);
 	draw_all(pen, &unknown, gaps, NULL);
@@ -164,29 +164,29 @@ add_lane(
 }
 
 static void
-add_users(struct text *page, const struct review *review)
+add_users(struct text *page, const struct time_range *range)
 {
-	const json_t *excused = member(review->analysis, "planned");
-	json_auto_t *availability = availability_make(review);
-	int64_t unserved = member_integer(review->analysis, "unserved_since_ms");
+	const json_t *excused = member(range->analysis, "planned");
+	json_auto_t *availability = availability_make(range);
+	int64_t unserved = member_integer(range->analysis, "unserved_since_ms");
 	AUTO(text) boxes = {0}, words = {0};
-	const struct pen pen = {.page = &boxes, .review = review};
+	const struct pen pen = {.page = &boxes, .range = range};
 
 	draw_coverage(pen);
 	draw_all(pen, &planned, excused, NULL);
-	draw_all(pen, &outage, member(review->analysis, "outages"), excused);
+	draw_all(pen, &outage, member(range->analysis, "outages"), excused);
 	if (unserved)
-		draw_once(pen, &outage, unserved, review_known_until(review));
+		draw_once(pen, &outage, unserved, time_range_known_until(range));
 	availability_add_outages(&words, availability);
 	add_lane(page, "Users", words.data, &boxes);
 }
 
 static void
-add_node(struct text *page, const struct review *review, const char *name)
+add_node(struct text *page, const struct time_range *range, const char *name)
 {
-	const json_t *own = json_object_get(member(review->analysis, "nodes"), name);
+	const json_t *own = json_object_get(member(range->analysis, "nodes"), name);
 	AUTO(text) boxes = {0}, words = {0};
-	const struct pen pen = {.page = &boxes, .review = review};
+	const struct pen pen = {.page = &boxes, .range = range};
 
 	/* Shapes that cover the whole lane are drawn first, below the others. */
 	for (enum timeline_state state = STATE_COUNT; state-- > 0;) {
@@ -195,7 +195,7 @@ add_node(struct text *page, const struct review *review, const char *name)
 
 		if (!total)
 			continue;
-		text_add_item(&words, name_shape(&states[state], review));
+		text_add_item(&words, name_shape(&states[state], range));
 		text_addf(&words, " for ");
 		event_words_add_duration(&words, total);
 	}
@@ -214,17 +214,17 @@ format_tick(int64_t time, int64_t step, char *label)
 
 /* The ticks stand at round times in UTC, and weeks begin on Monday. */
 static void
-add_axis(struct text *page, const struct review *review)
+add_axis(struct text *page, const struct time_range *range)
 {
-	const int64_t monday = 4 * DAY_MS, length = review->until - review->since;
+	const int64_t monday = 4 * DAY_MS, length = range->until - range->since;
 	const int64_t step = length <= DAY_MS       ? length / 4
 			     : length <= 7 * DAY_MS ? DAY_MS
 						    : 7 * DAY_MS;
 
 	text_addf(page, "<small>UTC</small><svg class=\"axis\" aria-hidden=\"true\">");
-	for (int64_t time = ((review->since - monday) / step + 1) * step + monday;
-	     time < review->until; time += step) {
-		int at = place(review, time);
+	for (int64_t time = ((range->since - monday) / step + 1) * step + monday;
+	     time < range->until; time += step) {
+		int at = place(range, time);
 		char label[CLOCK_STAMP_MAX];
 
 		text_addf(page,
@@ -236,7 +236,7 @@ add_axis(struct text *page, const struct review *review)
 }
 
 static void
-add_legend(struct text *page, const struct review *review)
+add_legend(struct text *page, const struct time_range *range)
 {
 	const struct shape *const shapes[] = {&served, &outage, &planned, &unknown,
 	    &states[STATE_LEADER], &states[STATE_ACTIVE], &states[STATE_DRAINED],
@@ -247,7 +247,7 @@ add_legend(struct text *page, const struct review *review)
 		text_addf(
 		    page, "<span><svg viewBox=\"0 0 28 28\" aria-hidden=\"true\">");
 		add_box(page, *shape, STEPS / 10, STEPS * 9 / 10);
-		text_addf(page, "</svg>%s</span>\n", name_shape(*shape, review));
+		text_addf(page, "</svg>%s</span>\n", name_shape(*shape, range));
 	}
 	text_addf(page,
 	    "<svg class=\"stock\" aria-hidden=\"true\"><pattern id=\"hatch\" width=\"6\" "
@@ -257,14 +257,14 @@ add_legend(struct text *page, const struct review *review)
 
 void
 history_picture_add(
-    struct text *page, const struct cluster *cluster, const struct review *review)
+    struct text *page, const struct cluster *cluster, const struct time_range *range)
 {
 	text_addf(page, "<figure>\n<div class=\"lanes\">\n");
-	add_users(page, review);
+	add_users(page, range);
 	FOR_EACH_NODE (node, cluster)
-		add_node(page, review, node->name);
-	add_axis(page, review);
+		add_node(page, range, node->name);
+	add_axis(page, range);
 	text_addf(page, "</div>\n");
-	add_legend(page, review);
+	add_legend(page, range);
 	text_addf(page, "</figure>\n");
 }

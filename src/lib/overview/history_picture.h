@@ -11,6 +11,6 @@
 
 /* Appends HTML, whose classes are those of html.c. */
 void history_picture_add(
-    struct text *page, const struct cluster *cluster, const struct review *review);
+    struct text *page, const struct cluster *cluster, const struct time_range *range);
 
 #endif

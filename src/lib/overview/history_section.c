@@ -38,13 +38,13 @@ static const char lists[] =
 /* clang-format on */
 
 static json_t *
-make_heading(const struct review *review, const struct period *shown)
+make_heading(const struct time_range *range, const struct period *shown)
 {
-	json_auto_t *availability = availability_make(review);
-	int64_t known = review_known_since(review);
+	json_auto_t *availability = availability_make(range);
+	int64_t known = time_range_known_since(range);
 	AUTO(text) percent = {0}, outages = {0}, gaps = {0};
-	bool is_known = known < review->until;
-	bool begins_later = known > review->since;
+	bool is_known = known < range->until;
+	bool begins_later = known > range->since;
 	json_t *list = json_array();
 	char stamp[CLOCK_STAMP_MAX];
 
@@ -63,9 +63,9 @@ make_heading(const struct review *review, const struct period *shown)
 
 /* Returns the rows of the incidents, the newest first. */
 static json_t *
-make_incidents(const struct review *review)
+make_incidents(const struct time_range *range)
 {
-	json_auto_t *incidents = availability_list_incidents(review, SUMMARY_INCIDENTS);
+	json_auto_t *incidents = availability_list_incidents(range, SUMMARY_INCIDENTS);
 	json_t *rows = json_array();
 
 	FOR_EACH_ITEM (incident, incidents) {
@@ -125,18 +125,17 @@ history_section_add(struct text *page, const struct cluster *cluster,
 {
 	const struct period *period = view->period ? view->period : period_find("");
 	/* The period includes the current second. */
-	int64_t now =
-	    view->review.until ? view->review.until : (view->second + 1) * 1000;
-	struct review review = view->review;
+	int64_t now = view->range.until ? view->range.until : (view->second + 1) * 1000;
+	struct time_range range = view->range;
 	json_t *incidents, *events = make_events(judged, now - 1000);
 
-	review.since = now - period->length;
-	review.until = now;
-	review.cause = member_text(judged, "service.text");
-	incidents = make_incidents(&review);
-	html_add(page, heading, make_heading(&review, period));
-	if (review_known_since(&review) < now)
-		history_picture_add(page, cluster, &review);
+	range.since = now - period->length;
+	range.until = now;
+	range.cause = member_text(judged, "service.text");
+	incidents = make_incidents(&range);
+	html_add(page, heading, make_heading(&range, period));
+	if (time_range_known_since(&range) < now)
+		history_picture_add(page, cluster, &range);
 	html_add(page, lists,
 	    json_pack("{s:b, s:b, s:b, s:i, s:s, s:o, s:o}", "has_incidents",
 		json_array_size(incidents) > 0, "has_more",

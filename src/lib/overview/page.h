@@ -17,8 +17,8 @@ struct page_view {
 	int64_t second;   /* when, since the Epoch */
 	int refresh;      /* after how many seconds the page reloads; 0: never */
 	const struct period *period; /* of the history; NULL: a day */
-	struct review
-	    review; /* of history/summary.h; without an end it ends with `second` */
+	/* This is from history/summary.h. Without an end it ends with `second`. */
+	struct time_range range;
 };
 
 /* Appends a page. `judged` is as by judgement.h; NULL: not known yet. */

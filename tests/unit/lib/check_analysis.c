@@ -38,13 +38,13 @@ static void
 expect_during(int64_t unserved_since, const char *wanted)
 {
 	json_auto_t *analysis = make();
-	const struct review review = {
+	const struct time_range range = {
 	    .analysis = analysis, .until = NOW, .cause = "No leader."};
 	json_auto_t *incidents = NULL;
 	AUTO(text) lines = {0};
 
 	member_set_integer(analysis, "unserved_since_ms", unserved_since);
-	incidents = availability_list_incidents(&review, SIZE_MAX);
+	incidents = availability_list_incidents(&range, SIZE_MAX);
 	FOR_EACH_ITEM (incident, incidents) {
 		text_addf(
 		    &lines, "%lld [", member_integer(incident, "began_ms") / 1000);
@@ -82,7 +82,7 @@ expect_total(int64_t since, int64_t unserved_since, const char *wanted)
 
 	member_set_integer(analysis, "unserved_since_ms", unserved_since);
 	total = availability_make(
-	    &(struct review){.analysis = analysis, .since = since, .until = NOW});
+	    &(struct time_range){.analysis = analysis, .since = since, .until = NOW});
 	availability_add_percent(&words, total);
 	text_addf(&words, ", ");
 	availability_add_outages(&words, total);
@@ -426,7 +426,7 @@ TEST(a_failure_during_a_planned_reboot_is_not_planned)
 
 TEST(each_incomplete_day_of_the_period_is_named_once)
 {
-	struct review review = {.since = DAY * 1000, .until = 4 * DAY * 1000};
+	struct time_range range = {.since = DAY * 1000, .until = 4 * DAY * 1000};
 	json_auto_t *analysis = NULL, *total = NULL,
 		    *days = json_pack("[s]", "1970-01-02");
 	AUTO(timeline) timeline = {0};
@@ -437,9 +437,9 @@ TEST(each_incomplete_day_of_the_period_is_named_once)
 	add(2 * DAY, "cc1", "apply", "cc1", "");
 	timeline = merge();
 	analysis =
-	    analysis_make(&timeline, &cluster, review.since, review.until, SIZE_MAX);
-	review.analysis = analysis;
-	total = availability_make(&review);
+	    analysis_make(&timeline, &cluster, range.since, range.until, SIZE_MAX);
+	range.analysis = analysis;
+	total = availability_make(&range);
 	ck_assert(json_equal(member(total, "overflowed_days"), days));
 }
 
@@ -451,7 +451,7 @@ TEST(a_period_lists_only_the_incidents_that_reach_into_it)
 	lose_cc1(1000);
 	analysis = make();
 	list = availability_list_incidents(
-	    &(struct review){.analysis = analysis, .since = 1003000, .until = NOW},
+	    &(struct time_range){.analysis = analysis, .since = 1003000, .until = NOW},
 	    SIZE_MAX);
 	ck_assert_uint_eq(json_array_size(list), 1);
 	ck_assert_int_eq(member_integer(json_array_get(list, 0), "began_ms"), 1000000);
@@ -476,7 +476,7 @@ TEST_EACH(nothing_after_the_end_is_told, 4)
 		"downtime from 1970-01-01 00:16:40 UTC; still degraded",
 		6000},
 	};
-	struct review review = {.until = ends[_i].second * INT64_C(1000)};
+	struct time_range range = {.until = ends[_i].second * INT64_C(1000)};
 	json_auto_t *analysis = NULL, *list = NULL, *total = NULL, *listed = NULL;
 	AUTO(timeline) timeline = {0};
 	AUTO(text) wait = {0};
@@ -486,11 +486,11 @@ TEST_EACH(nothing_after_the_end_is_told, 4)
 	boot(1300, "cc1", "cc2");
 	add(2013, "cc2", "outage", NULL, "'duration_ms':13000");
 	timeline = merge();
-	timeline.end = review.until;
-	analysis = analysis_make(&timeline, &cluster, 0, review.until, SIZE_MAX);
-	review.analysis = analysis;
-	list = availability_list_incidents(&review, SIZE_MAX);
-	total = availability_make(&review);
+	timeline.end = range.until;
+	analysis = analysis_make(&timeline, &cluster, 0, range.until, SIZE_MAX);
+	range.analysis = analysis;
+	list = availability_list_incidents(&range, SIZE_MAX);
+	total = availability_make(&range);
 	listed = timeline_list(&timeline, 0);
 	ck_assert_uint_eq(json_array_size(list), 1);
 	availability_add_wait(&wait, json_array_get(list, 0));
@@ -501,7 +501,7 @@ TEST_EACH(nothing_after_the_end_is_told, 4)
 	ck_assert_int_lt(
 	    member_integer(
 		json_array_get(listed, json_array_size(listed) - 1), "time_ms"),
-	    review.until);
+	    range.until);
 }
 
 /* Each day two new nodes see the loss of a third. Nobody records its removal. */

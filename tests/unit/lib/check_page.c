@@ -23,8 +23,8 @@ static void
 end(void)
 {
 	text_free(&page);
-	json_decref((json_t *)view.review.analysis);
-	view.review.analysis = NULL;
+	json_decref((json_t *)view.range.analysis);
+	view.range.analysis = NULL;
 	view.period = NULL;
 	reported_end();
 }
@@ -283,7 +283,7 @@ TEST(two_seconds_show_in_a_month)
 	    "'known_since_ms':1794729001000,'outages':[1795377001000,1795377003000],"
 	    "'nodes':{'cc3':{'away':[1795938601000]}},'incidents':[{'began_ms':"
 	    "1795377001000,'waited_ms':2000,'text':'<cc1> was lost'}]");
-	view.review.analysis = analysis;
+	view.range.analysis = analysis;
 	reported_all_is_well();
 	reported_silence(2, "no answer");
 	overview_has("<strong>100 % available</strong> no outage</p>");

@@ -54,17 +54,17 @@ expect(int outage, int unknown, const char *incidents)
 {
 	static const struct cluster cluster = {
 	    .node_count = 2, .nodes = {{.name = "cc1"}, {.name = "cc2"}}};
-	struct review review = {.until = NOW * INT64_C(1000)};
+	struct time_range range = {.until = NOW * INT64_C(1000)};
 	json_auto_t *analysis = NULL, *total = NULL, *list = NULL;
 	AUTO(text) told = {0}, gaps = {0};
 
 	FOR_EACH_ITEM (event, events)
 		timeline_add(event, &timeline);
 	merge_timeline(&timeline);
-	analysis = analysis_make(&timeline, &cluster, 0, review.until, SIZE_MAX);
-	review.analysis = analysis;
-	total = availability_make(&review);
-	list = availability_list_incidents(&review, SIZE_MAX);
+	analysis = analysis_make(&timeline, &cluster, 0, range.until, SIZE_MAX);
+	range.analysis = analysis;
+	total = availability_make(&range);
+	list = availability_list_incidents(&range, SIZE_MAX);
 	ck_assert_int_eq(member_integer(total, "outage_ms") / 1000, outage);
 	ck_assert_int_eq(member_integer(total, "unknown_ms") / 1000, unknown);
 	availability_add_gaps(&gaps, total);
@@ -402,15 +402,15 @@ expect_text(const char *wanted)
 {
 	static const struct cluster cluster = {
 	    .node_count = 1, .nodes = {{.name = "cc1"}}};
-	struct review review = {.until = NOW * INT64_C(1000)};
+	struct time_range range = {.until = NOW * INT64_C(1000)};
 	json_auto_t *analysis = NULL, *list = NULL;
 
 	FOR_EACH_ITEM (event, events)
 		timeline_add(event, &timeline);
 	merge_timeline(&timeline);
-	analysis = analysis_make(&timeline, &cluster, 0, review.until, SIZE_MAX);
-	review.analysis = analysis;
-	list = availability_list_incidents(&review, SIZE_MAX);
+	analysis = analysis_make(&timeline, &cluster, 0, range.until, SIZE_MAX);
+	range.analysis = analysis;
+	list = availability_list_incidents(&range, SIZE_MAX);
 	ck_assert_str_eq(member_string(json_array_get(list, 0), "text"), wanted);
 }
 
