@@ -44,8 +44,8 @@ pass_second(struct heartbeats *heard, struct impairment *impairment)
 
 	heartbeats_tick(heard, &cluster, &cluster.nodes[0]);
 	for (size_t i = 0; i < cluster.node_count; i++)
-		peers[i] = heard->at[i].standing;
-	impairment_tick(impairment, &facts, &impairment_usual_times);
+		peers[i] = heard->at[i].flags;
+	impairment_tick(impairment, &facts, &impairment_default_times);
 	assert(!impairment->withdraws);
 	assert(heartbeats_make_own(heard).sender == 0);
 }

@@ -1,8 +1,8 @@
 /*
- * Searches the handovers on suspicion of failover/impairment.c. Each node's firewall
- * may bar the peers, the users, or both, while users and a stranger whom all nodes bar
- * come and go. Or the network drops these attempts, so that the node does not see them.
- * VRRP is reduced to its outcome here; holder.c has its faults.
+ * Searches the handovers for an unconfirmed defect, of failover/impairment.c. Each
+ * node's firewall may bar the peers, the users, or both, while users and a stranger
+ * whom all nodes bar come and go. Or the network drops these attempts, so that the node
+ * does not see them. VRRP is reduced to its outcome here; holder.c has its faults.
  */
 #include "base/macros.h"
 #include "search.h"
@@ -15,7 +15,7 @@
 #define UNVISITED_MAX (FIRST_PROBE + 1)
 
 static const struct impairment_times times = {
-    .patience = 4, .doublings = 1, .memory = 12};
+    .grace_period = 4, .max_doublings = 1, .reset_after = 12};
 
 static const struct scenario {
 	const char *name;
@@ -52,13 +52,13 @@ static const struct scenario *scenario;
 
 struct state {
 	struct impairment nodes[NODES];
-	uint8_t standings[NODES];
+	uint8_t flags[NODES];
 	uint8_t bars_peers, bars_users, down; /* these have a bit for each node */
-	uint8_t holder, vacancy;
-	uint8_t unvisited; /* ticks since the takeover, or 0 after an attempt */
+	uint8_t holder, no_holder_seconds;
+	uint8_t no_syn_seconds; /* ticks since the takeover, or 0 after an attempt */
 	bool has_begun, has_user, has_stranger, has_admitted;
 	/* The rest is only for the verdict. */
-	bool has_failed;   /* somebody has tried in vain, or would have unseen */
+	bool has_failed;   /* a client has failed to connect, seen or unseen */
 	bool is_confirmed; /* the successor has admitted a user before any return began
 			    */
 	bool had_user;
@@ -83,21 +83,21 @@ enum {
 	NO_HOLDER,
 	SLOW_TAKEOVER,
 	WORSE,
-	UNRELIEVED,
+	NO_HANDOVER,
 	MISLED,
 	WITHHELD,
 	SITUATIONS
 };
 
 static const struct situation situations[] = {
-    [NEEDLESS_MOVE] = {"a move although nobody has tried in vain", FORBIDDEN},
-    [THIRD_MOVE] = {"the same suspicion moves the address again", FORBIDDEN},
+    [NEEDLESS_MOVE] = {"a move although nobody has failed to connect", FORBIDDEN},
+    [THIRD_MOVE] = {"the same defect moves the address again", FORBIDDEN},
     [NEEDLESS_RETURN] = {"a successor that has admitted a user loses the address",
 	FORBIDDEN},
     [NO_HOLDER] = {"a handover leaves no holder", FORBIDDEN},
     [SLOW_TAKEOVER] = {"no holder after a crash", 3000},
     [WORSE] = {"users are barred whom the first holder would serve", 5000},
-    [UNRELIEVED] = {"users are barred by the only faulty node", 4000},
+    [NO_HANDOVER] = {"users are barred by the only faulty node", 4000},
     [MISLED] = {"the same after a stranger has caused a return", WITH_ITS_CAUSE},
     [WITHHELD] = {"the network withholds the address from its holder alone", 7000},
 };
@@ -116,27 +116,27 @@ follow_visits(struct state *state, struct impairment_facts *facts)
 	bool sees_users =
 	    !scenario->is_in_network || !has(state->bars_users, state->holder);
 
-	if ((sees_peers && state->unvisited == FIRST_PROBE) ||
+	if ((sees_peers && state->no_syn_seconds == FIRST_PROBE) ||
 	    (sees_users && (state->has_user || state->has_stranger)))
-		state->unvisited = 0;
+		state->no_syn_seconds = 0;
 	state->had_user |= scenario->is_in_network && state->has_user;
-	facts->unvisited = state->unvisited;
+	facts->no_syn_seconds = state->no_syn_seconds;
 	facts->users_fail &= sees_users;
-	state->has_failed |= state->unvisited == UNVISITED_MAX;
-	if (state->unvisited && state->unvisited < UNVISITED_MAX)
-		state->unvisited++;
+	state->has_failed |= state->no_syn_seconds == UNVISITED_MAX;
+	if (state->no_syn_seconds && state->no_syn_seconds < UNVISITED_MAX)
+		state->no_syn_seconds++;
 }
 
 static void
 compare(struct state *state, int node)
 {
 	bool is_active = state->holder == node;
-	bool is_suspected =
+	bool is_unconfirmed =
 	    has(state->bars_peers, node) && (is_active || !scenario->is_at_vip_only);
 	uint8_t peers[NODES];
 	struct impairment_facts facts = {
-	    .defect = is_suspected ? DEFECT_UNREACHABLE : DEFECT_NONE,
-	    .is_suspicion = is_suspected,
+	    .defect = is_unconfirmed ? DEFECT_UNREACHABLE : DEFECT_NONE,
+	    .is_unconfirmed = is_unconfirmed,
 	    .may_yield = true,
 	    .is_active = is_active,
 	    .is_held = !is_active && state->holder != NOBODY,
@@ -148,18 +148,19 @@ compare(struct state *state, int node)
 		bool admits = state->has_user && !has(state->bars_users, node);
 
 		state->has_admitted |= admits;
-		state->is_confirmed |= admits && state->moves == 1 &&
-				       !state->nodes[scenario->first].is_recalled &&
-				       !has(state->bars_peers, node);
-		facts.is_unproven = !state->has_admitted;
+		state->is_confirmed |=
+		    admits && state->moves == 1 &&
+		    !state->nodes[scenario->first].failback_is_requested &&
+		    !has(state->bars_peers, node);
+		facts.has_no_user_yet = !state->has_admitted;
 		facts.users_fail = !admits && (state->has_user || state->has_stranger);
 		follow_visits(state, &facts);
 		state->has_failed |= facts.users_fail;
 	}
 	for (int peer = 0; peer < NODES; peer++)
-		peers[peer] = peer == node ? 0 : state->standings[peer];
+		peers[peer] = peer == node ? 0 : state->flags[peer];
 	impairment_tick(&state->nodes[node], &facts, &times);
-	state->standings[node] = impairment_standing(
+	state->flags[node] = impairment_flags(
 	    &state->nodes[node], is_active, !has(scenario->drained, node));
 }
 
@@ -174,8 +175,8 @@ elect(struct state *state)
 	if (next == state->holder)
 		return;
 	state->holder = next;
-	state->vacancy = 0;
-	state->unvisited = 1;
+	state->no_holder_seconds = 0;
+	state->no_syn_seconds = 1;
 	state->has_admitted = false;
 	if (state->moves < 3)
 		state->moves++;
@@ -194,10 +195,10 @@ tick(struct state *state)
 	/* A crashed node's last heartbeat outlives it. */
 	for (int node = 0; node < NODES; node++)
 		if (has(state->down, node))
-			state->standings[node] = 0;
-	if (state->holder == NOBODY && state->vacancy < ELECTION_TICKS)
-		state->vacancy++;
-	if (scenario->preempts || state->vacancy == ELECTION_TICKS)
+			state->flags[node] = 0;
+	if (state->holder == NOBODY && state->no_holder_seconds < ELECTION_TICKS)
+		state->no_holder_seconds++;
+	if (scenario->preempts || state->no_holder_seconds == ELECTION_TICKS)
 		elect(state);
 }
 
@@ -211,9 +212,9 @@ begin(void *first, int number)
 	scenario = &scenarios[number];
 	state->holder = scenario->first;
 	state->down = scenario->absent;
-	for (int i = 0; i <= times.patience; i++)
+	for (int i = 0; i <= times.grace_period; i++)
 		tick(state);
-	state->unvisited = 1;
+	state->no_syn_seconds = 1;
 	return scenario->name;
 }
 
@@ -253,7 +254,7 @@ take_step(void *now, int step)
 	}
 }
 
-/* With preempt, a node whose loan was not returned takes the address again and again.
+/* With preempt, a node that got no failback takes the address again and again.
  */
 static int
 judge_network(const struct state *state)
@@ -285,7 +286,7 @@ judge(const void *now)
 		return NEEDLESS_RETURN;
 	if (scenario->is_in_network)
 		return judge_network(state);
-	/* Further moves are then the successor's own, for its own suspicion. */
+	/* Further moves are then the successor's own, for its own defect. */
 	if (scenario->is_at_vip_only && state->bars_peers != 1U << scenario->first)
 		return ALL_WELL;
 	if (state->moves > 2)
@@ -296,7 +297,7 @@ judge(const void *now)
 		return WORSE;
 	if (state->bars_peers == 1U << scenario->first &&
 	    state->bars_users == state->bars_peers)
-		return state->moves ? MISLED : UNRELIEVED;
+		return state->moves ? MISLED : NO_HANDOVER;
 	return ALL_WELL;
 }
 
@@ -325,7 +326,7 @@ name_state(const void *now, struct text *name)
 		text_addf(name, " cc%d%s%s%s", node + 1,
 		    state->holder == node ? ":active" : "",
 		    state->nodes[node].withdraws ? ":withdrawn" : "",
-		    state->nodes[node].lent_for ? ":lender" : "");
+		    state->nodes[node].failback_defects ? ":accepts-failback" : "");
 }
 
 int

@@ -100,8 +100,8 @@ enum {
 	UNSERVED,
 	UNREADY,
 	WRONGLY_FIT,
-	UNRELIEVED,
-	MOVED_IN_VAIN,
+	NO_HANDOVER,
+	USELESS_MOVE,
 	VACANT,
 	SITUATIONS
 };
@@ -121,22 +121,22 @@ static const struct situation situations[SITUATIONS] = {
     [UNEXPLAINED] = {"two holders for another reason", FORBIDDEN},
     [NOT_HANDED_OVER] = {"no next holder at once, though only keepalived was killed",
 	FORBIDDEN},
-    [UNSERVED] = {"no holder that serves, though a node is sound", 9000},
-    [UNREADY] = {"a sound node could not take over", 2000},
+    [UNSERVED] = {"no holder that serves, though a node is healthy", 9000},
+    [UNREADY] = {"a healthy node could not take over", 2000},
     [WRONGLY_FIT] = {"a node without HAProxy is declared fit", FORBIDDEN},
-    [UNRELIEVED] = {"an impaired holder, though a node is sound",
-	(DEFECT_PATIENCE + 4) * 1000},
-    [MOVED_IN_VAIN] = {"a move between equally impaired nodes", FORBIDDEN},
+    [NO_HANDOVER] = {"an impaired holder, though a node is healthy",
+	(DEFECT_GRACE_PERIOD + 4) * 1000},
+    [USELESS_MOVE] = {"a move between equally impaired nodes", FORBIDDEN},
     [VACANT] = {"no holder, though nothing but probes have failed", FORBIDDEN},
 };
 
 struct run {
 	struct world world;
 	const struct scenario *scenario;
-	int faults;             /* since the cluster was last recovered and calm */
-	int defects;            /* likewise */
-	bool has_moved_in_vain; /* by the last step */
-	int two_holders;        /* the reason for two holders, or WELL */
+	int faults;               /* since the cluster was last recovered and calm */
+	int defects;              /* likewise */
+	bool has_moved_uselessly; /* by the last step */
+	int two_holders;          /* the reason for two holders, or WELL */
 };
 
 static bool
@@ -263,7 +263,7 @@ lingers_needlessly(const struct run *run)
 }
 
 static bool
-is_unrelieved(const struct world *world)
+misses_handover(const struct world *world)
 {
 	for (int holder = 0; holder < NODES; holder++)
 		for (int other = 0; other < NODES; other++)
@@ -280,7 +280,7 @@ is_unrelieved(const struct world *world)
  * or an impaired node has taken the address back.
  */
 static bool
-has_moved_in_vain(const struct run *run, const struct world *earlier)
+has_moved_uselessly(const struct run *run, const struct world *earlier)
 {
 	bool has_yielded = false, is_defective = false, is_impaired = false;
 
@@ -290,7 +290,7 @@ has_moved_in_vain(const struct run *run, const struct world *earlier)
 
 		has_yielded |= is_master(earlier, node) && now->withdraws;
 		if (is_master(&run->world, node) && !is_master(earlier, node)) {
-			is_defective |= now->bad > 1;
+			is_defective |= now->bad_seconds > 1;
 			is_impaired |= now->is_impaired;
 		}
 	}
@@ -311,8 +311,8 @@ judge(const void *state)
 		    has(host, WATCHER_STOPPED))
 			found = UNWATCHED;
 	}
-	if (run->has_moved_in_vain)
-		return MOVED_IN_VAIN;
+	if (run->has_moved_uselessly)
+		return USELESS_MOVE;
 	if (run->defects && !run->faults && !is_served(&run->world, ~0U))
 		return VACANT;
 	if (!found && lingers_needlessly(run))
@@ -324,7 +324,7 @@ judge(const void *state)
 	for (const struct host *host = hosts; !found && host < hosts + NODES; host++)
 		if (!host->faults && !is_ready(host))
 			found = UNREADY;
-	return !found && is_unrelieved(&run->world) ? UNRELIEVED : found;
+	return !found && misses_handover(&run->world) ? NO_HANDOVER : found;
 }
 
 static bool
@@ -387,7 +387,7 @@ step(void *state, int number)
 			run->faults++;
 		world_break(world, node, fault);
 	}
-	run->has_moved_in_vain = has_moved_in_vain(run, &earlier);
+	run->has_moved_uselessly = has_moved_uselessly(run, &earlier);
 	run->two_holders = explain(run, &earlier, event);
 }
 

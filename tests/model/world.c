@@ -359,12 +359,14 @@ static void
 compare(struct world *world, int node)
 {
 	static const struct impairment_times times = {
-	    .patience = DEFECT_PATIENCE, .doublings = 1, .memory = 2 * DEFECT_PATIENCE};
+	    .grace_period = DEFECT_GRACE_PERIOD,
+	    .max_doublings = 1,
+	    .reset_after = 2 * DEFECT_GRACE_PERIOD};
 	struct host *host = &world->hosts[node];
 	struct watcher *watcher = &host->watcher;
 	const struct impairment_facts facts = {
 	    .defect = host->faults & DEFECTS ? DEFECT_NO_DATA : DEFECT_NONE,
-	    .is_excused = has(host, HAPROXY_STOPPED) || has(host, HAPROXY_HANGS),
+	    .is_inconclusive = has(host, HAPROXY_STOPPED) || has(host, HAPROXY_HANGS),
 	    .may_yield = true,
 	    .is_active = host->vips && host->keepalived.state == MASTER,
 	    .is_isolated = !watcher->lives[(node + 1) % NODES] &&
@@ -372,7 +374,7 @@ compare(struct world *world, int node)
 	    .is_held = watcher->holders.hearing || watcher->holders.gives_way,
 	    .would_preempt = host->file.preempts &&
 			     host->file.priorities[node] > watcher->holder_priority,
-	    .peers = watcher->standings,
+	    .peers = watcher->flags,
 	    .peer_count = NODES};
 	bool is_ready = host->keepalived.state == FAULT
 			    ? fitness_only_gives_way(&watcher->fitness)
@@ -380,15 +382,15 @@ compare(struct world *world, int node)
 
 	for (int peer = 0; peer < NODES; peer++)
 		if (watcher->lives[peer] && --watcher->lives[peer] == 0)
-			watcher->standings[peer] = 0;
+			watcher->flags[peer] = 0;
 	impairment_tick(&watcher->impairment, &facts, &times);
 	for (int peer = 0; peer < NODES; peer++) {
 		struct watcher *other = &world->hosts[peer].watcher;
 
 		if (!world_passes(world, node, peer) || !watches(&world->hosts[peer]))
 			continue;
-		other->standings[node] = impairment_standing(
-		    &watcher->impairment, facts.is_active, is_ready);
+		other->flags[node] =
+		    impairment_flags(&watcher->impairment, facts.is_active, is_ready);
 		other->lives[node] = HEARTBEAT_LIFE;
 	}
 }

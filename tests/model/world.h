@@ -53,7 +53,7 @@ enum fault {
 #define DEFECTS (1U << IMPAIRED | 1U << PROBE_WRONG)
 
 /* This number of ticks replaces the ten seconds of impairment.h. */
-#define DEFECT_PATIENCE 3
+#define DEFECT_GRACE_PERIOD 3
 
 enum state { STOPPED, BACKUP, MASTER, FAULT };
 
@@ -73,7 +73,7 @@ struct watcher {
 	struct precedence precedence;
 	struct precedence_peer peers[NODES];
 	struct impairment impairment;
-	uint8_t standings[NODES], lives[NODES]; /* of the last heartbeats */
+	uint8_t flags[NODES], lives[NODES]; /* of the last heartbeats */
 	uint8_t holder_priority;
 	bool awaits_election;
 	bool is_moving;

@@ -25,7 +25,8 @@ proxy_state_name(enum proxy_state state)
 enum proxy_state
 proxy_state_find(const char *name)
 {
-	for (enum proxy_state state = PROXY_OUT; name && state <= PROXY_SOUND; state++)
+	for (enum proxy_state state = PROXY_OUT; name && state <= PROXY_HEALTHY;
+	     state++)
 		if (streq(name, names[state]))
 			return state;
 	return PROXY_UNKNOWN;

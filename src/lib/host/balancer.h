@@ -15,7 +15,7 @@ enum proxy_state {
 	PROXY_UNKNOWN, /* also for a node that stands behind no load balancer */
 	PROXY_OUT,
 	PROXY_IN,
-	PROXY_SOUND, /* it is in, and its watcher knows of no defect */
+	PROXY_HEALTHY, /* it is in, and its watcher knows of no defect */
 };
 
 const char *proxy_state_name(enum proxy_state state);

@@ -46,7 +46,7 @@ add_impairment(const struct watched *now, json_t *found)
 {
 	const struct impairment *impairment = &now->impairment;
 	enum defect defect = impairment->defect;
-	bool refuses_users = defect == DEFECT_NO_DATA && impairment->bad;
+	bool refuses_users = defect == DEFECT_NO_DATA && impairment->bad_seconds;
 	AUTO(text) details = {0};
 	json_t *finding;
 
@@ -55,16 +55,16 @@ add_impairment(const struct watched *now, json_t *found)
 		return;
 	if (defect == DEFECT_NO_ROUTE && now->unroutable.family != AF_UNSPEC)
 		text_addf(&details, " at %s", ADDRESS_TEXT(&now->unroutable));
-	if (impairment->is_suspicion && watched_is_active(now))
+	if (impairment->is_unconfirmed && watched_is_active(now))
 		text_addf(&details, "; %s",
-		    impairment_is_dismissed(impairment)
+		    impairment_is_ignored(impairment)
 			? "it has taken the virtual IP back, because no user could connect to its successor"
 		    : now->arrivals.is_unvisited
 			? "no user's connection has arrived since it took the virtual IP"
 			: "it keeps the virtual IP unless users try in vain and another node is healthy");
 	finding = finding_add(found, "impaired", defect_remedy(defect),
 	    "this node is impaired%s: %s%s",
-	    impairment->moves && !watched_is_active(now)
+	    impairment->handovers && !watched_is_active(now)
 		? ", and has handed the virtual IP over"
 		: "",
 	    defect_sentence(defect), text_string(&details));
@@ -187,8 +187,9 @@ describe_haproxy(const struct watched *now, const char *root)
 static bool
 has_unmeasured_defect(const struct impairment *impairment, const char *root)
 {
-	return impairment->bad && (impairment->defect != DEFECT_NO_DATA ||
-				      file_exists(BELOW(root, RESTRICTION_FILE)));
+	return impairment->bad_seconds &&
+	       (impairment->defect != DEFECT_NO_DATA ||
+		   file_exists(BELOW(root, RESTRICTION_FILE)));
 }
 
 /* A hung HAProxy fails the check without being told. */
@@ -198,7 +199,7 @@ judge_proxy(const struct watched *now)
 	if (now->withdrawal.yields || *now->leadership.successor ||
 	    now->liveness == LIVENESS_SILENT)
 		return PROXY_OUT;
-	return now->withdrawal.defect ? PROXY_IN : PROXY_SOUND;
+	return now->withdrawal.defect ? PROXY_IN : PROXY_HEALTHY;
 }
 
 int
@@ -217,7 +218,7 @@ report_write(const struct watched *now, const char *root)
 		member_set_bool(all, "has_defect", true);
 	/* A restarted watcher forgets a dismissal, and must not lend again. */
 	if (watched_is_active(now) && now->arrivals.is_unvisited &&
-	    !now->impairment.dismissed)
+	    !now->impairment.ignored_defects)
 		member_set_bool(all, "is_unvisited", true);
 	if (now->is_balanced)
 		member_set_string(all, "proxy", proxy_state_name(judge_proxy(now)));

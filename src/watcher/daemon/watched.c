@@ -27,7 +27,7 @@ watched_prober_facts(const struct watched *now)
 			 now->liveness == LIVENESS_SILENT;
 
 	FOR_EACH_IN (peer, &now->monitor.heartbeats)
-		is_urgent = is_urgent || peer->standing & STANDING_DEFECTIVE;
+		is_urgent = is_urgent || peer->flags & FLAG_DEFECTIVE;
 	return (struct prober_facts){.is_holder = watched_is_active(now),
 	    .is_urgent = is_urgent,
 	    .peers = &now->monitor.heartbeats,

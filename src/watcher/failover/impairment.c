@@ -10,12 +10,12 @@
 #define FORMER_HOLDER_WAITS 2
 #define BACKUP_WAITS        4
 /* A return waits this long for other backups to withdraw; they may not hear it. */
-#define RETURN_WAITS 4
+#define FAILBACK_WAITS 4
 
-#define READY_LENDER (STANDING_LENDER | STANDING_CANDIDATE)
+#define READY_FOR_FAILBACK (FLAG_ACCEPTS_FAILBACK | FLAG_CANDIDATE)
 
-const struct impairment_times impairment_usual_times = {
-    .patience = 10, .doublings = 6, .memory = 1800};
+const struct impairment_times impairment_default_times = {
+    .grace_period = 10, .max_doublings = 6, .reset_after = 1800};
 
 static const struct {
 	const char *sentence, *remedy;
@@ -56,115 +56,119 @@ any_peer(const struct impairment_facts *facts, unsigned with, unsigned without)
 static bool
 has_successor(const struct impairment_facts *facts)
 {
-	return any_peer(facts, STANDING_SOUND | STANDING_CANDIDATE, 0);
+	return any_peer(facts, FLAG_HEALTHY | FLAG_CANDIDATE, 0);
 }
 
 static bool
-has_sound_holder(const struct impairment_facts *facts)
+has_healthy_holder(const struct impairment_facts *facts)
 {
-	return any_peer(facts, STANDING_SOUND | STANDING_ACTIVE, 0);
+	return any_peer(facts, FLAG_HEALTHY | FLAG_ACTIVE, 0);
 }
 
 bool
 impairment_is_urgent(const struct impairment *impairment)
 {
-	return impairment->bad &&
-	       !(impairment->is_suspicion &&
-		   impairment->bad == impairment_usual_times.patience);
+	return impairment->bad_seconds &&
+	       !(impairment->is_unconfirmed &&
+		   impairment->bad_seconds == impairment_default_times.grace_period);
 }
 
 bool
-impairment_is_dismissed(const struct impairment *impairment)
+impairment_is_ignored(const struct impairment *impairment)
 {
-	return impairment->is_suspicion &&
-	       impairment->dismissed & 1U << impairment->defect;
+	return impairment->is_unconfirmed &&
+	       impairment->ignored_defects & 1U << impairment->defect;
 }
 
 static void
 count_bad_second(struct impairment *self, const struct impairment_facts *facts,
     const struct impairment_times *times)
 {
-	bool has_lasted = self->is_impaired || self->bad == times->patience;
+	bool has_lasted = self->is_impaired || self->bad_seconds == times->grace_period;
 
 	/* A lasting suspicion must not let a brief defect move the address at once. */
-	if (facts->is_active && has_lasted && self->is_suspicion &&
-	    !facts->is_suspicion) {
-		self->bad = 0;
+	if (facts->is_active && has_lasted && self->is_unconfirmed &&
+	    !facts->is_unconfirmed) {
+		self->bad_seconds = 0;
 		self->is_impaired = false;
 	}
 	self->defect = facts->defect;
-	self->is_suspicion = facts->is_suspicion;
-	if (impairment_is_dismissed(self))
-		self->clearing = (uint8_t)times->patience;
-	self->good = 0;
-	self->is_sound = false;
-	if (self->bad < times->patience)
-		self->bad++;
-	if (self->bad < times->patience)
+	self->is_unconfirmed = facts->is_unconfirmed;
+	if (impairment_is_ignored(self))
+		self->ignore_seconds = (uint8_t)times->grace_period;
+	self->good_seconds = 0;
+	self->is_healthy = false;
+	if (self->bad_seconds < times->grace_period)
+		self->bad_seconds++;
+	if (self->bad_seconds < times->grace_period)
 		return;
-	self->is_impaired |= has_successor(facts) || has_sound_holder(facts);
+	self->is_impaired |= has_successor(facts) || has_healthy_holder(facts);
 }
 
 /* Each move doubles the time until the address can return, and so move again. */
 static void
 count_good_second(struct impairment *self, const struct impairment_times *times)
 {
-	int probation = times->patience << (self->moves ? self->moves - 1 : 0);
+	int probation = times->grace_period
+			<< (self->handovers ? self->handovers - 1 : 0);
 
-	self->bad = 0;
-	if (self->clearing && --self->clearing == 0)
-		self->dismissed = 0;
-	if (++self->good >= times->patience) {
+	self->bad_seconds = 0;
+	if (self->ignore_seconds && --self->ignore_seconds == 0)
+		self->ignored_defects = 0;
+	if (++self->good_seconds >= times->grace_period) {
 		self->is_impaired = false;
-		self->pause = 0;
+		self->backoff = 0;
 	}
-	self->is_sound = self->good >= probation;
-	if (self->good >= times->memory)
-		self->moves = 0;
-	if (self->is_sound && !self->moves)
-		self->good = (int16_t)times->patience;
+	self->is_healthy = self->good_seconds >= probation;
+	if (self->good_seconds >= times->reset_after)
+		self->handovers = 0;
+	if (self->is_healthy && !self->handovers)
+		self->good_seconds = (int16_t)times->grace_period;
 }
 
 /* A loan ends when the address is back, or when its holder has admitted a user. */
 static void
-follow_loan(struct impairment *self, const struct impairment_facts *facts,
+track_failback(struct impairment *self, const struct impairment_facts *facts,
     const struct impairment_times *times)
 {
 	bool is_back = facts->is_active && !self->withdraws;
 
-	if (is_back && self->is_recalled) {
-		self->dismissed |= self->lent_for;
+	if (is_back && self->failback_is_requested) {
+		self->ignored_defects |= self->failback_defects;
 		/* A suspicion that only a holder can have takes time to come back. */
-		self->clearing = (uint8_t)(3 * times->patience);
+		self->ignore_seconds = (uint8_t)(3 * times->grace_period);
 	}
-	if (is_back || any_peer(facts, STANDING_ACTIVE, STANDING_UNPROVEN))
-		self->lent_for = 0;
-	self->is_recalled = self->lent_for &&
-			    (self->is_recalled || any_peer(facts, STANDING_RETURNS, 0));
-	self->has_returned &= any_peer(facts, STANDING_LENDER, 0);
-	if (!facts->is_unproven || self->dismissed)
-		self->unproven = 0;
-	else if (self->unproven < times->patience / 2)
-		self->unproven++;
+	if (is_back || any_peer(facts, FLAG_ACTIVE, FLAG_NO_USER_YET))
+		self->failback_defects = 0;
+	self->failback_is_requested =
+	    self->failback_defects &&
+	    (self->failback_is_requested || any_peer(facts, FLAG_WANTS_FAILBACK, 0));
+	self->has_failed_back &= any_peer(facts, FLAG_ACCEPTS_FAILBACK, 0);
+	if (!facts->has_no_user_yet || self->ignored_defects)
+		self->no_user_seconds = 0;
+	else if (self->no_user_seconds < times->grace_period / 2)
+		self->no_user_seconds++;
 }
 
 /* A peer that only this node's firewall bars needs a round of probes to be seen. */
 static bool
 users_fail(const struct impairment_facts *facts, const struct impairment_times *times)
 {
-	return facts->users_fail || (facts->defect == DEFECT_UNREACHABLE &&
-					facts->unvisited > times->patience * 3 / 2);
+	return facts->users_fail ||
+	       (facts->defect == DEFECT_UNREACHABLE &&
+		   facts->no_syn_seconds > times->grace_period * 3 / 2);
 }
 
 /*
  * Users get some time to arrive, since a barred stranger may be quicker than they are.
  */
 static bool
-must_return(const struct impairment *self, const struct impairment_facts *facts,
+must_fail_back(const struct impairment *self, const struct impairment_facts *facts,
     const struct impairment_times *times)
 {
-	return self->unproven == times->patience / 2 && users_fail(facts, times) &&
-	       !self->has_returned && any_peer(facts, STANDING_LENDER, 0);
+	return self->no_user_seconds == times->grace_period / 2 &&
+	       users_fail(facts, times) && !self->has_failed_back &&
+	       any_peer(facts, FLAG_ACCEPTS_FAILBACK, 0);
 }
 
 /*
@@ -172,19 +176,20 @@ must_return(const struct impairment *self, const struct impairment_facts *facts,
  * seconds to stand for election again, and a drained one never does.
  */
 static bool
-return_address(struct impairment *self, const struct impairment_facts *facts,
+fail_back(struct impairment *self, const struct impairment_facts *facts,
     const struct impairment_times *times)
 {
-	if (!any_peer(facts, READY_LENDER, 0)) {
-		self->returning = 1;
-		if (self->recalling < times->patience)
-			self->recalling++;
-		return self->recalling < times->patience;
+	if (!any_peer(facts, READY_FOR_FAILBACK, 0)) {
+		self->failback_seconds = 1;
+		if (self->failback_wait_seconds < times->grace_period)
+			self->failback_wait_seconds++;
+		return self->failback_wait_seconds < times->grace_period;
 	}
-	self->withdraws = ++self->returning > RETURN_WAITS ||
-			  (self->returning > 1 &&
-			      !any_peer(facts, STANDING_CANDIDATE, STANDING_LENDER));
-	self->wants_relief = self->has_returned = self->makes_way = self->withdraws;
+	self->withdraws = ++self->failback_seconds > FAILBACK_WAITS ||
+			  (self->failback_seconds > 1 &&
+			      !any_peer(facts, FLAG_CANDIDATE, FLAG_ACCEPTS_FAILBACK));
+	self->wants_handover = self->has_failed_back = self->withdraws_for_failback =
+	    self->withdraws;
 	return true;
 }
 
@@ -192,24 +197,24 @@ static void
 judge_as_holder(struct impairment *self, const struct impairment_facts *facts,
     const struct impairment_times *times)
 {
-	bool does_harm = !self->is_suspicion ||
-			 (users_fail(facts, times) && !impairment_is_dismissed(self));
+	bool does_harm = !self->is_unconfirmed ||
+			 (users_fail(facts, times) && !impairment_is_ignored(self));
 
-	if (!must_return(self, facts, times))
-		self->returning = self->recalling = 0;
-	else if (return_address(self, facts, times))
+	if (!must_fail_back(self, facts, times))
+		self->failback_seconds = self->failback_wait_seconds = 0;
+	else if (fail_back(self, facts, times))
 		return;
-	self->wants_relief = self->is_impaired && self->bad && does_harm &&
-			     !self->pause && has_successor(facts);
+	self->wants_handover = self->is_impaired && self->bad_seconds && does_harm &&
+			       !self->backoff && has_successor(facts);
 	self->withdraws =
-	    self->wants_relief && !any_peer(facts, STANDING_CANDIDATE, STANDING_SOUND);
+	    self->wants_handover && !any_peer(facts, FLAG_CANDIDATE, FLAG_HEALTHY);
 	if (!self->withdraws)
 		return;
-	if (self->is_suspicion)
-		self->lent_for = (uint8_t)(1U << self->defect);
-	if (self->moves <= times->doublings)
-		self->moves++;
-	self->pause = (int16_t)(times->patience << self->moves);
+	if (self->is_unconfirmed)
+		self->failback_defects = (uint8_t)(1U << self->defect);
+	if (self->handovers <= times->max_doublings)
+		self->handovers++;
+	self->backoff = (int16_t)(times->grace_period << self->handovers);
 }
 
 /*
@@ -222,90 +227,94 @@ must_backup_withdraw(const struct impairment *self,
     const struct impairment_facts *facts, const struct impairment_times *times)
 {
 	/* A lender that preempted before the recall would dismiss nothing. */
-	if (facts->would_preempt && self->lent_for && !self->is_recalled &&
-	    self->moves && self->good < 3 * times->patience)
+	if (facts->would_preempt && self->failback_defects &&
+	    !self->failback_is_requested && self->handovers &&
+	    self->good_seconds < 3 * times->grace_period)
 		return true;
-	if (self->is_sound || (self->is_recalled && self->is_suspicion))
+	if (self->is_healthy || (self->failback_is_requested && self->is_unconfirmed))
 		return false;
-	if (facts->would_preempt && (self->is_impaired || self->moves ||
-					(self->bad && has_sound_holder(facts))))
+	if (facts->would_preempt &&
+	    (self->is_impaired || self->handovers ||
+		(self->bad_seconds && has_healthy_holder(facts))))
 		return true;
 	return has_successor(facts) &&
-	       (self->is_impaired || any_peer(facts, STANDING_WANTS_RELIEF, 0));
+	       (self->is_impaired || any_peer(facts, FLAG_WANTS_HANDOVER, 0));
 }
 
 static void
 judge_as_backup(struct impairment *self, const struct impairment_facts *facts,
     const struct impairment_times *times)
 {
-	self->returning = self->recalling = 0;
+	self->failback_seconds = self->failback_wait_seconds = 0;
 	if (facts->is_held) {
-		self->wants_relief = false;
-		self->vacancy = 0;
-		self->makes_way = !self->lent_for &&
-				  any_peer(facts, STANDING_RETURNS, 0) &&
-				  any_peer(facts, READY_LENDER, 0);
-		self->withdraws =
-		    self->makes_way || must_backup_withdraw(self, facts, times);
-	} else if (self->withdraws && self->wants_relief) {
-		self->withdraws = ++self->vacancy < FORMER_HOLDER_WAITS;
+		self->wants_handover = false;
+		self->no_holder_seconds = 0;
+		self->withdraws_for_failback =
+		    !self->failback_defects &&
+		    any_peer(facts, FLAG_WANTS_FAILBACK, 0) &&
+		    any_peer(facts, READY_FOR_FAILBACK, 0);
+		self->withdraws = self->withdraws_for_failback ||
+				  must_backup_withdraw(self, facts, times);
+	} else if (self->withdraws && self->wants_handover) {
+		self->withdraws = ++self->no_holder_seconds < FORMER_HOLDER_WAITS;
 	} else if (self->withdraws) {
-		self->withdraws = ++self->vacancy < BACKUP_WAITS && !self->is_sound &&
-				  has_successor(facts);
+		self->withdraws = ++self->no_holder_seconds < BACKUP_WAITS &&
+				  !self->is_healthy && has_successor(facts);
 	}
-	self->wants_relief &= self->withdraws;
+	self->wants_handover &= self->withdraws;
 }
 
 void
 impairment_tick(struct impairment *impairment, const struct impairment_facts *facts,
     const struct impairment_times *times)
 {
-	if (impairment->pause)
-		impairment->pause--;
-	if (facts->is_excused) {
-		impairment->bad = 0;
-		impairment->is_sound = false;
+	if (impairment->backoff)
+		impairment->backoff--;
+	if (facts->is_inconclusive) {
+		impairment->bad_seconds = 0;
+		impairment->is_healthy = false;
 	} else if (facts->defect) {
 		count_bad_second(impairment, facts, times);
 	} else {
 		count_good_second(impairment, times);
 	}
-	if (!impairment->bad && !impairment->is_impaired)
+	if (!impairment->bad_seconds && !impairment->is_impaired)
 		impairment->defect = DEFECT_NONE;
-	follow_loan(impairment, facts, times);
+	track_failback(impairment, facts, times);
 	if (!facts->may_yield)
-		impairment->withdraws = impairment->wants_relief = false;
+		impairment->withdraws = impairment->wants_handover = false;
 	else if (facts->is_active && !impairment->withdraws)
 		judge_as_holder(impairment, facts, times);
 	else
 		judge_as_backup(impairment, facts, times);
-	impairment->is_muted =
-	    facts->may_yield && facts->is_active && facts->is_isolated &&
-	    impairment->defect == DEFECT_NO_DATA && impairment->bad == times->patience;
-	impairment->makes_way &= impairment->withdraws;
+	impairment->is_muted = facts->may_yield && facts->is_active &&
+			       facts->is_isolated &&
+			       impairment->defect == DEFECT_NO_DATA &&
+			       impairment->bad_seconds == times->grace_period;
+	impairment->withdraws_for_failback &= impairment->withdraws;
 	if (!impairment->withdraws)
-		impairment->vacancy = 0;
+		impairment->no_holder_seconds = 0;
 }
 
 uint8_t
-impairment_standing(const struct impairment *impairment, bool is_active, bool is_ready)
+impairment_flags(const struct impairment *impairment, bool is_active, bool is_ready)
 {
-	return (uint8_t)((impairment->is_sound ? STANDING_SOUND : 0) |
-			 (is_active ? STANDING_ACTIVE : 0) |
-			 (is_ready && !is_active && !impairment->withdraws
-				 ? STANDING_CANDIDATE
-				 : 0) |
-			 (impairment->wants_relief ? STANDING_WANTS_RELIEF : 0) |
-			 (impairment_is_urgent(impairment) ? STANDING_DEFECTIVE : 0) |
-			 (impairment->lent_for ? STANDING_LENDER : 0) |
-			 (impairment->unproven ? STANDING_UNPROVEN : 0) |
-			 (impairment->returning ? STANDING_RETURNS : 0));
+	return (
+	    uint8_t)((impairment->is_healthy ? FLAG_HEALTHY : 0) |
+		     (is_active ? FLAG_ACTIVE : 0) |
+		     (is_ready && !is_active && !impairment->withdraws ? FLAG_CANDIDATE
+								       : 0) |
+		     (impairment->wants_handover ? FLAG_WANTS_HANDOVER : 0) |
+		     (impairment_is_urgent(impairment) ? FLAG_DEFECTIVE : 0) |
+		     (impairment->failback_defects ? FLAG_ACCEPTS_FAILBACK : 0) |
+		     (impairment->no_user_seconds ? FLAG_NO_USER_YET : 0) |
+		     (impairment->failback_seconds ? FLAG_WANTS_FAILBACK : 0));
 }
 
 const char *
 impairment_reason(const struct impairment *impairment)
 {
-	if (impairment->makes_way)
+	if (impairment->withdraws_for_failback)
 		return "no user could connect after a handover, so that is taken back";
 	return impairment->withdraws ? defect_sentence(impairment->defect) : NULL;
 }

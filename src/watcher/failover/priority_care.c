@@ -56,7 +56,7 @@ follow_nodes(struct priority_care *care, const struct priority_facts *facts)
 		care->addresses[care->count++] = node->address;
 		peer->configured =
 		    node->roles & NODE_PROXY ? (uint8_t)node->priority : 0;
-		peer->says_active = facts->heartbeats->at[i].standing & STANDING_ACTIVE;
+		peer->says_active = facts->heartbeats->at[i].flags & FLAG_ACTIVE;
 		/* Such a node sends no heartbeat, but can show who is cut off. */
 		if (!peer->configured && facts->has_answered[i])
 			precedence_note_contact(peer);

@@ -35,12 +35,12 @@ may_be_cut_off(const struct withdrawal_facts *facts)
 }
 
 static bool
-hears_sound_proxy(const struct withdrawal_facts *facts)
+hears_healthy_proxy(const struct withdrawal_facts *facts)
 {
 	for (size_t i = 0; i < facts->cluster->node_count; i++)
 		if (&facts->cluster->nodes[i] != facts->self &&
 		    facts->silences[i] < UNHEARD_QUERIES &&
-		    facts->proxies[i] == PROXY_SOUND)
+		    facts->proxies[i] == PROXY_HEALTHY)
 			return true;
 	return false;
 }
@@ -55,7 +55,7 @@ withdrawal_tick(struct withdrawal *withdrawal, const struct withdrawal_facts *fa
 		withdrawal->worse = MAX(longer, WITHDRAWAL_SECONDS);
 	else
 		withdrawal->worse =
-		    facts->defect && hears_sound_proxy(facts) ? longer : 0;
+		    facts->defect && hears_healthy_proxy(facts) ? longer : 0;
 	withdrawal->defect = facts->defect;
 	withdrawal->is_impaired = withdrawal->worse >= WITHDRAWAL_SECONDS;
 	withdrawal->yields =

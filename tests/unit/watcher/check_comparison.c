@@ -61,11 +61,11 @@ begin(void)
 	heartbeats_tick(&now.monitor.heartbeats, &applied.cluster, applied.self);
 	peer = heartbeats_make_own(&now.monitor.heartbeats);
 	peer.sender = 1;
-	peer.standing = STANDING_SOUND | STANDING_CANDIDATE;
+	peer.flags = FLAG_HEALTHY | FLAG_CANDIDATE;
 	peer.reached = ENTRY_FORWARD;
 }
 
-/* The client, if any, tries in vain once a second. */
+/* The client, if any, sends an unanswered SYN once a second. */
 static int
 seconds_until_yield(const char *client)
 {
@@ -74,7 +74,7 @@ seconds_until_yield(const char *client)
 	do {
 		if (client)
 			handshakes_bar(client, 443);
-		if (peer_has_routes && !(peer.standing & STANDING_ACTIVE))
+		if (peer_has_routes && !(peer.flags & FLAG_ACTIVE))
 			peer.route_query =
 			    heartbeat_encode_address(&now.arrivals.question);
 		heartbeats_note(
@@ -89,7 +89,7 @@ become_standby(void)
 {
 	now.network.has_vip = false;
 	now.monitor.holders.hearing = 1;
-	peer.standing = STANDING_SOUND | STANDING_ACTIVE;
+	peer.flags = FLAG_HEALTHY | FLAG_ACTIVE;
 }
 
 TEST_CASE(comparison)
@@ -102,7 +102,7 @@ TEST(a_barred_client_alone_is_no_defect)
 	if (!handshakes_enter())
 		return;
 	ck_assert_int_eq(seconds_until_yield(USER), NEVER);
-	ck_assert(now.impairment.is_sound);
+	ck_assert(now.impairment.is_healthy);
 }
 
 TEST_EACH(missing_data_needs_no_proof, 2)
@@ -115,7 +115,7 @@ TEST_EACH(missing_data_needs_no_proof, 2)
 		text_addf(&now.report, "proc.leaderless: type=sint value=<1>\n");
 	ck_assert_int_eq(seconds_until_yield(NULL), 10);
 	ck_assert_int_eq(now.impairment.defect, DEFECT_NO_DATA);
-	ck_assert(!now.impairment.lent_for);
+	ck_assert(!now.impairment.failback_defects);
 }
 
 TEST(a_template_with_other_backends_is_judged_by_all_servers)
@@ -174,7 +174,7 @@ take_over_unreached(void)
 	seconds_until_yield(NULL);
 	now.network.has_vip = true;
 	now.monitor.holders.hearing = 0;
-	peer.standing = STANDING_SOUND | STANDING_CANDIDATE;
+	peer.flags = FLAG_HEALTHY | FLAG_CANDIDATE;
 	peer.failed[0] = ENTRY_FORWARD;
 }
 
@@ -227,7 +227,7 @@ TEST(a_capture_that_does_not_work_shows_nothing)
 	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
 }
 
-TEST(silence_proves_no_other_suspicion)
+TEST(silence_confirms_no_other_defect)
 {
 	if (!handshakes_enter())
 		return;
@@ -259,7 +259,7 @@ TEST_EACH(open_connections_stay_unless_the_web_ui_bars_other_proxies_too, 2)
 	    _i ? PATH_NEWCOMERS_FAIL : PATH_USERS_ABSENT;
 	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
 	cc3.sender = 2;
-	cc3.standing = 0;
+	cc3.flags = 0;
 	heartbeats_note(&now.monitor.heartbeats, &cc3, sizeof(cc3), HEARTBEAT_BY_IP);
 	ck_assert_int_eq(seconds_until_yield(NULL), _i ? 1 : NEVER);
 }
@@ -274,7 +274,7 @@ TEST(a_missing_route_is_remembered_until_it_is_back)
 	ck_assert_int_eq(now.impairment.defect, DEFECT_NO_ROUTE);
 	own_network_ip("route add default dev t0");
 	seconds_until_yield(NULL);
-	ck_assert(now.impairment.is_sound);
+	ck_assert(now.impairment.is_healthy);
 }
 
 TEST(a_route_that_no_node_has_is_no_defect)
@@ -283,7 +283,7 @@ TEST(a_route_that_no_node_has_is_no_defect)
 		return;
 	peer_has_routes = false;
 	ck_assert_int_eq(seconds_until_yield(UNROUTABLE), NEVER);
-	ck_assert(now.impairment.is_sound);
+	ck_assert(now.impairment.is_healthy);
 	ck_assert_int_eq(now.impairment.defect, DEFECT_NONE);
 }
 
@@ -292,13 +292,13 @@ TEST_EACH(a_route_that_has_moved_nothing_is_forgotten, 2)
 	if (!handshakes_enter())
 		return;
 	applied.cluster.yield_when_impaired = _i;
-	now.impairment.moves = (uint8_t)_i;
+	now.impairment.handovers = (uint8_t)_i;
 	if (_i)
-		peer.standing = STANDING_CANDIDATE;
+		peer.flags = FLAG_CANDIDATE;
 	ck_assert_int_eq(seconds_until_yield(UNROUTABLE), NEVER);
 	ck_assert_int_eq(now.impairment.defect, DEFECT_NO_ROUTE);
 	seconds_until_yield(NULL);
-	ck_assert(now.impairment.is_sound);
+	ck_assert(now.impairment.is_healthy);
 }
 
 TEST_EACH(a_standby_tries_the_route_that_the_holder_lacks, 2)
@@ -312,14 +312,14 @@ TEST_EACH(a_standby_tries_the_route_that_the_holder_lacks, 2)
 	peer.unroutable = heartbeat_encode_address(&user);
 	seconds_until_yield(NULL);
 	ck_assert_int_eq(now.impairment.defect, DEFECT_NO_ROUTE);
-	peer.standing = 0;
+	peer.flags = 0;
 	seconds_until_yield(NULL);
-	ck_assert(now.impairment.is_sound);
+	ck_assert(now.impairment.is_healthy);
 	become_standby();
 	own_network_ip("-%d route add default dev t0", _i ? 6 : 4);
 	seconds_until_yield(NULL);
-	ck_assert(now.impairment.is_sound);
-	ck_assert(!now.impairment.unproven);
+	ck_assert(now.impairment.is_healthy);
+	ck_assert(!now.impairment.no_user_seconds);
 }
 
 TEST_EACH(disabled_servers_move_nothing, 2)
@@ -330,7 +330,7 @@ TEST_EACH(disabled_servers_move_nothing, 2)
 		return;
 	set_servers(disabled, "DOWN");
 	ck_assert_int_eq(seconds_until_yield(USER), NEVER);
-	ck_assert(!now.impairment.is_sound);
+	ck_assert(!now.impairment.is_healthy);
 	now.leadership.silences[1] = now.leadership.silences[2] = HEARTBEAT_LIFE;
 	set_servers(disabled, disabled);
 	ck_assert_int_eq(seconds_until_yield(USER), NEVER);
@@ -342,7 +342,7 @@ TEST_EACH(only_a_successor_that_has_admitted_nobody_returns_the_address, 2)
 {
 	if (!handshakes_enter())
 		return;
-	peer.standing = STANDING_LENDER | STANDING_CANDIDATE;
+	peer.flags = FLAG_ACCEPTS_FAILBACK | FLAG_CANDIDATE;
 	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
 	if (_i)
 		handshakes_admit(USER, 443);
@@ -377,7 +377,7 @@ TEST(only_a_holder_that_has_lost_its_cluster_stops_announcing)
 	if (!handshakes_enter() || !enter_new_node())
 		return;
 	set_servers("DOWN", "DOWN");
-	peer.standing = 0;
+	peer.flags = 0;
 	now.leadership.silences[1] = now.leadership.silences[2] = HEARTBEAT_LIFE;
 	ck_assert(!is_muted_without_heartbeats());
 	ck_assert_int_eq(mknod(JOINED_FILE, S_IFREG | 0644, 0), 0);
@@ -436,9 +436,9 @@ TEST(the_peers_learn_whether_a_standby_can_take_over)
 		return;
 	become_standby();
 	now.transitions.state = VRRP_BACKUP;
-	ck_assert(catch_heartbeat().standing & STANDING_CANDIDATE);
+	ck_assert(catch_heartbeat().flags & FLAG_CANDIDATE);
 	now.transitions.state = VRRP_FAULT;
-	ck_assert(!(catch_heartbeat().standing & STANDING_CANDIDATE));
+	ck_assert(!(catch_heartbeat().flags & FLAG_CANDIDATE));
 }
 
 TEST(the_peers_learn_which_user_has_no_route)
@@ -465,7 +465,7 @@ TEST_EACH(a_standby_answers_only_if_it_has_the_route, 2)
 	address_parse(_i ? USER : UNROUTABLE, &client);
 	peer.route_query = heartbeat_encode_address(&client);
 	seconds_until_yield(NULL);
-	ck_assert(now.impairment.is_sound);
+	ck_assert(now.impairment.is_healthy);
 	sent = catch_heartbeat();
 	ck_assert_int_eq(heartbeat_decode_address(&sent.route_query, &client), _i);
 }

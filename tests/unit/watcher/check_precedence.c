@@ -120,7 +120,7 @@ TEST(an_absent_standby_is_outranked_until_it_has_settled)
 TEST(a_hung_master_is_outranked_until_it_resigns)
 {
 	advertise(2, 200);
-	heartbeats.at[2].standing = STANDING_ACTIVE;
+	heartbeats.at[2].flags = FLAG_ACTIVE;
 	ck_assert_int_eq(after(1400, BOTH), 140);
 	ck_assert_int_eq(after(9000, BOTH), 201);
 	advertise(2, 0);

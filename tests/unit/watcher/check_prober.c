@@ -341,7 +341,7 @@ TEST_EACH(the_holder_is_probed_at_the_virtual_ip, 2)
 
 	peers->at[1].passed[0] = ENTRY_FORWARD;
 	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 0);
-	peers->at[1].standing = STANDING_ACTIVE;
+	peers->at[1].flags = FLAG_ACTIVE;
 	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 1);
 	if (_i)
 		facts.is_holder = true;
@@ -355,7 +355,7 @@ TEST_EACH(the_first_probe_of_the_virtual_ip_comes_early, 2)
 {
 	struct heartbeats *peers = probe_peer();
 
-	peers->at[1].standing = STANDING_ACTIVE;
+	peers->at[1].flags = FLAG_ACTIVE;
 	facts.is_holder = _i;
 	peers->at[1].passed[0] = _i ? ENTRY_FORWARD : 0;
 	ck_assert_int_eq(pass(PROBER_VERDICT_SECONDS + 1, PASSED), 0);
@@ -380,7 +380,7 @@ TEST(another_node_that_keeps_failing_gets_no_retries)
 	struct heartbeats *peers = probe_peer();
 
 	peers->at[1].passed[0] = ENTRY_FORWARD;
-	peers->at[1].standing = STANDING_ACTIVE;
+	peers->at[1].flags = FLAG_ACTIVE;
 	ck_assert_int_eq(pass(2 * PROBER_ROUND_SECONDS, FAILED), 6);
 	ck_assert_int_eq(pass(5 * PROBER_ROUND_SECONDS, FAILED), 5);
 	ck_assert_int_eq(pass(4 * PROBER_ROUND_SECONDS, FAILED), 2);
@@ -440,7 +440,7 @@ TEST(a_virtual_ip_without_a_route_accuses_nobody)
 	begin();
 	peers = probe_peer();
 	peers->at[1].passed[0] = ENTRY_FORWARD;
-	peers->at[1].standing = STANDING_ACTIVE;
+	peers->at[1].flags = FLAG_ACTIVE;
 	prober.list.at[0].address = proxy;
 	address_parse("10.7.0.200", &prober.list.at[0].vip);
 	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 1);

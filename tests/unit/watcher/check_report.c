@@ -107,7 +107,7 @@ publishes(enum defect defect, int16_t seconds)
 {
 	json_auto_t *written = NULL;
 
-	now.impairment = (struct impairment){.defect = defect, .bad = seconds};
+	now.impairment = (struct impairment){.defect = defect, .bad_seconds = seconds};
 	ck_assert_int_eq(report_write(&now, scratch), 0);
 	written = watch_report_read(scratch);
 	return member_is_true(written, "has_defect");

@@ -14,14 +14,14 @@ static const struct row {
 	size_t mere_proxies; /* so many of the first nodes have no controller */
 	int seconds;
 } rows[] = {
-    {3, {PROXY_IN, PROXY_IN, PROXY_SOUND}, .seconds = WITHDRAWAL_SECONDS},
-    {3, {PROXY_IN, PROXY_IN, PROXY_SOUND}, .must_stay = true, .seconds = NEVER},
+    {3, {PROXY_IN, PROXY_IN, PROXY_HEALTHY}, .seconds = WITHDRAWAL_SECONDS},
+    {3, {PROXY_IN, PROXY_IN, PROXY_HEALTHY}, .must_stay = true, .seconds = NEVER},
     /* All share the fault, and this node's own report is a second old. */
-    {3, {PROXY_SOUND, PROXY_IN, PROXY_IN}, .seconds = NEVER},
+    {3, {PROXY_HEALTHY, PROXY_IN, PROXY_IN}, .seconds = NEVER},
     {3, {PROXY_IN, PROXY_OUT, PROXY_UNKNOWN}, .seconds = NEVER},
     /* One node alone elects no leader, whatever it has said last. */
-    {3, {PROXY_IN, PROXY_IN, PROXY_SOUND}, {0, 0, SILENT}, .seconds = NEVER},
-    {2, {PROXY_IN, PROXY_SOUND}, {0, SILENT}, .seconds = NEVER},
+    {3, {PROXY_IN, PROXY_IN, PROXY_HEALTHY}, {0, 0, SILENT}, .seconds = NEVER},
+    {2, {PROXY_IN, PROXY_HEALTHY}, {0, SILENT}, .seconds = NEVER},
     {3, {PROXY_IN}, {0, SILENT, SILENT}, .seconds = 1},
     {3, {PROXY_IN}, {0, SILENT, SILENT}, .is_new = true, .seconds = NEVER},
     /* Without a quorum, the loss of one node leaves a doubt only if there are two. */
