@@ -59,7 +59,7 @@ add_impairment(const struct watched *now, json_t *found)
 		text_addf(&details, "; %s",
 		    impairment_is_ignored(impairment)
 			? "it has taken the virtual IP back, because no user could connect to its successor"
-		    : now->arrivals.is_unvisited
+		    : now->syn_monitor.has_seen_no_syn
 			? "no user's connection has arrived since it took the virtual IP"
 			: "it keeps the virtual IP unless users try in vain and another node is healthy");
 	finding = finding_add(found, "impaired", defect_remedy(defect),
@@ -217,7 +217,7 @@ report_write(const struct watched *now, const char *root)
 	if (has_unmeasured_defect(&now->impairment, root))
 		member_set_bool(all, "has_defect", true);
 	/* A restarted watcher forgets a dismissal, and must not lend again. */
-	if (watched_is_active(now) && now->arrivals.is_unvisited &&
+	if (watched_is_active(now) && now->syn_monitor.has_seen_no_syn &&
 	    !now->impairment.ignored_defects)
 		member_set_bool(all, "is_unvisited", true);
 	if (now->is_balanced)

@@ -76,7 +76,7 @@ seconds_until_yield(const char *client)
 			handshakes_bar(client, 443);
 		if (peer_has_routes && !(peer.flags & FLAG_ACTIVE))
 			peer.route_query =
-			    heartbeat_encode_address(&now.arrivals.question);
+			    heartbeat_encode_address(&now.syn_monitor.route_query);
 		heartbeats_note(
 		    &now.monitor.heartbeats, &peer, sizeof(peer), HEARTBEAT_BY_IP);
 		comparison_tick(&now, &applied);
@@ -223,7 +223,7 @@ TEST(a_capture_that_does_not_work_shows_nothing)
 	if (!handshakes_enter())
 		return;
 	take_over_unreached();
-	close_descriptor(&now.arrivals.fd);
+	close_descriptor(&now.syn_monitor.fd);
 	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
 }
 

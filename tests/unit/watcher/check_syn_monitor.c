@@ -1,5 +1,5 @@
-/* Which packets the kernel passes, and when they show that users try in vain. */
-#include "probes/arrivals.h"
+/* Which packets the kernel passes, and when they show that users fail to connect. */
+#include "probes/syn_monitor.h"
 
 #include <ctype.h>
 #include <netinet/tcp.h>
@@ -17,7 +17,7 @@
 #define NODE_B     "10.0.0.103"
 #define NEVER      200
 
-static struct arrivals arrivals;
+static struct syn_monitor syn_monitor;
 static bool bars_peers;
 static const char *routed_by_peer; /* a client to which another node has a route */
 
@@ -34,17 +34,17 @@ tick(void)
 {
 	static struct local_addresses addresses;
 
-	if (routed_by_peer && arrivals.question.family != AF_UNSPEC &&
-	    streq(ADDRESS_TEXT(&arrivals.question), routed_by_peer))
-		arrivals_note_route(&arrivals, &arrivals.question);
+	if (routed_by_peer && syn_monitor.route_query.family != AF_UNSPEC &&
+	    streq(ADDRESS_TEXT(&syn_monitor.route_query), routed_by_peer))
+		syn_monitor_note_route(&syn_monitor, &syn_monitor.route_query);
 	ck_assert_int_eq(network_local_addresses(&addresses), 0);
-	arrivals_tick(&arrivals, parsed_cluster, &addresses, bars_peers);
-	return arrivals.are_in_vain;
+	syn_monitor_tick(&syn_monitor, parsed_cluster, &addresses, bars_peers);
+	return syn_monitor.users_fail;
 }
 
 /* Both clients try once a second. `admitted` may be NULL. */
 static int
-seconds_until_in_vain(const char *barred, const char *admitted)
+seconds_until_users_fail(const char *barred, const char *admitted)
 {
 	int seconds = 0;
 
@@ -56,7 +56,7 @@ seconds_until_in_vain(const char *barred, const char *admitted)
 	return seconds;
 }
 
-TEST_CASE(arrivals)
+TEST_CASE(syn_monitor)
 {
 	tcase_add_checked_fixture(tcase, begin, parsed_end);
 }
@@ -93,11 +93,11 @@ TEST(failures_count_until_they_are_old_or_answered)
 	if (!handshakes_enter())
 		return;
 	tick();
-	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
-	ck_assert_int_eq(arrivals.unroutable.family, AF_UNSPEC);
+	ck_assert_int_eq(seconds_until_users_fail(USER, NULL), 2);
+	ck_assert_int_eq(syn_monitor.unroutable_user.family, AF_UNSPEC);
 	for (int second = 1; second <= 30; second++)
 		ck_assert_int_eq(tick(), second < 30);
-	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
+	ck_assert_int_eq(seconds_until_users_fail(USER, NULL), 2);
 	handshakes_admit(USER, 443);
 	ck_assert(!tick());
 }
@@ -118,9 +118,9 @@ TEST(nodes_are_no_users)
 	if (!handshakes_enter())
 		return;
 	tick();
-	ck_assert_int_eq(seconds_until_in_vain("10.0.0.102", "10.0.0.103"), NEVER);
-	ck_assert_int_eq(seconds_until_in_vain("fe80::1", NULL), NEVER);
-	ck_assert(!arrivals.admitted);
+	ck_assert_int_eq(seconds_until_users_fail("10.0.0.102", "10.0.0.103"), NEVER);
+	ck_assert_int_eq(seconds_until_users_fail("fe80::1", NULL), NEVER);
+	ck_assert(!syn_monitor.last_accept);
 }
 
 TEST_EACH(a_stranger_counts_only_while_nobody_gets_in, 2)
@@ -131,8 +131,8 @@ TEST_EACH(a_stranger_counts_only_while_nobody_gets_in, 2)
 		return;
 	routed_by_peer = stranger;
 	tick();
-	ck_assert_int_eq(seconds_until_in_vain(stranger, USER), NEVER);
-	ck_assert_int_eq(seconds_until_in_vain(stranger, NULL), 16);
+	ck_assert_int_eq(seconds_until_users_fail(stranger, USER), NEVER);
+	ck_assert_int_eq(seconds_until_users_fail(stranger, NULL), 16);
 }
 
 TEST(a_monitor_does_not_mask_a_known_user)
@@ -141,7 +141,7 @@ TEST(a_monitor_does_not_mask_a_known_user)
 		return;
 	tick();
 	handshakes_admit(USER, 443);
-	ck_assert_int_eq(seconds_until_in_vain(USER, MONITOR), 2);
+	ck_assert_int_eq(seconds_until_users_fail(USER, MONITOR), 2);
 }
 
 TEST_EACH(a_monitor_does_not_mask_a_missing_route, 2)
@@ -154,8 +154,8 @@ TEST_EACH(a_monitor_does_not_mask_a_missing_route, 2)
 	routed_by_peer = user;
 	tick();
 	handshakes_admit(user, 443);
-	ck_assert_int_eq(seconds_until_in_vain(user, MONITOR), 2);
-	ck_assert(streq(ADDRESS_TEXT(&arrivals.unroutable), user));
+	ck_assert_int_eq(seconds_until_users_fail(user, MONITOR), 2);
+	ck_assert(streq(ADDRESS_TEXT(&syn_monitor.unroutable_user), user));
 }
 
 TEST_EACH(a_host_that_a_route_bars_is_no_user, 3)
@@ -167,8 +167,8 @@ TEST_EACH(a_host_that_a_route_bars_is_no_user, 3)
 	tick();
 	handshakes_admit(USER, 443);
 	own_network_ip("route add %s " USER, types[_i]);
-	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), NEVER);
-	ck_assert_int_eq(arrivals.question.family, AF_UNSPEC);
+	ck_assert_int_eq(seconds_until_users_fail(USER, NULL), NEVER);
+	ck_assert_int_eq(syn_monitor.route_query.family, AF_UNSPEC);
 }
 
 TEST(a_host_that_no_node_reaches_is_no_user_and_hides_none)
@@ -179,14 +179,14 @@ TEST(a_host_that_no_node_reaches_is_no_user_and_hides_none)
 		return;
 	routed_by_peer = UNROUTABLE;
 	tick();
-	ck_assert_int_eq(seconds_until_in_vain("10.7.0.1", NULL), NEVER);
+	ck_assert_int_eq(seconds_until_users_fail("10.7.0.1", NULL), NEVER);
 	do {
 		handshakes_bar("10.7.0.1", 443);
 		handshakes_bar(UNROUTABLE, 443);
 		handshakes_bar("10.7.0.2", 443);
 	} while (++seconds < NEVER && !tick());
 	ck_assert_int_le(seconds, 4);
-	ck_assert_str_eq(ADDRESS_TEXT(&arrivals.unroutable), UNROUTABLE);
+	ck_assert_str_eq(ADDRESS_TEXT(&syn_monitor.unroutable_user), UNROUTABLE);
 }
 
 TEST(a_redirection_is_no_admission)
@@ -195,8 +195,8 @@ TEST(a_redirection_is_no_admission)
 		return;
 	tick();
 	handshakes_admit(USER, 80);
-	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
-	ck_assert(!arrivals.admitted);
+	ck_assert_int_eq(seconds_until_users_fail(USER, NULL), 2);
+	ck_assert(!syn_monitor.last_accept);
 	parsed_cluster->forwards.at[0] =
 	    (struct forward){.listen = 81, .port = 80, .bytes = true};
 	handshakes_admit(USER, 80);
@@ -227,11 +227,11 @@ TEST_EACH(a_client_that_outlasts_the_nodes_counts_unless_it_was_busy, 2)
 	/* A bond repeats the answer. */
 	handshakes_send(USER, "10.0.0.200", 443, TH_SYN | TH_ACK);
 	pass(_i ? 31 : 32);
-	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), _i ? NEVER : 2);
+	ck_assert_int_eq(seconds_until_users_fail(USER, NULL), _i ? NEVER : 2);
 	pass(3600);
-	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), _i ? NEVER : 2);
+	ck_assert_int_eq(seconds_until_users_fail(USER, NULL), _i ? NEVER : 2);
 	handshakes_admit(USER, 443);
-	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
+	ck_assert_int_eq(seconds_until_users_fail(USER, NULL), 2);
 }
 
 /*
@@ -287,7 +287,7 @@ TEST_EACH(a_port_closes_for_all_at_once, COUNT_OF(orders))
 		    sources[who], ports[who]);
 	}
 	ck_assert_int_eq(
-	    seconds_until_in_vain(
+	    seconds_until_users_fail(
 		strchr(orders[_i].order, 's') ? STRANGER : USER, NULL) < NEVER,
 	    orders[_i].is_closed);
 }
@@ -300,11 +300,11 @@ TEST(a_flood_is_no_failure_and_hides_no_later_one)
 	for (int i = 0; i < 5000; i++)
 		handshakes_admit(FORMAT("10.9.%d.%d", i / 250, i % 250 + 1), 443);
 	ck_assert(!tick());
-	for (int i = 0; i < 2 * ARRIVALS_MAX; i++, tick())
+	for (int i = 0; i < 2 * SYN_CLIENTS_MAX; i++, tick())
 		handshakes_admit(FORMAT("fd00::1:%d", i), 443);
-	ck_assert_uint_eq(arrivals.count, ARRIVALS_MAX);
+	ck_assert_uint_eq(syn_monitor.count, SYN_CLIENTS_MAX);
 	handshakes_admit(USER, 443);
-	ck_assert_int_eq(seconds_until_in_vain(USER, MONITOR), 2);
+	ck_assert_int_eq(seconds_until_users_fail(USER, MONITOR), 2);
 }
 
 TEST(the_filter_follows_the_cluster_file)
@@ -317,7 +317,7 @@ TEST(the_filter_follows_the_cluster_file)
 	tick();
 	handshakes_admit(USER, 82);
 	tick();
-	ck_assert(arrivals.admitted);
-	arrivals_reset(&arrivals);
-	ck_assert(!arrivals.admitted);
+	ck_assert(syn_monitor.last_accept);
+	syn_monitor_reset(&syn_monitor);
+	ck_assert(!syn_monitor.last_accept);
 }
