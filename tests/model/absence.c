@@ -9,7 +9,7 @@
 #include "world.h"
 
 /*
- * Ties go to the higher address, so both directions occur. check_precedence.c has every
+ * Ties go to the higher address, so both directions occur. check_stickiness.c has every
  * pair of priorities.
  */
 static const uint8_t priorities[][NODES] = {{180, 140, 100}, {1, 2, 3}, {254, 253, 252},

@@ -130,7 +130,7 @@ advertise(struct world *world, int from, bool resigns)
 			holders_note_advert(
 			    &host->watcher.holders, priority, INTERVAL_MS, PATIENCE);
 		if (adjusts_priority(host))
-			precedence_note_advert(&host->watcher.precedence,
+			stickiness_note_advert(&host->watcher.stickiness,
 			    &host->watcher.peers[from], priority,
 			    keepalived->state == MASTER);
 		host->watcher.awaits_election =
@@ -264,9 +264,9 @@ ask(struct world *world, int node)
 static void
 care_for_priority(struct host *host, int node)
 {
-	struct precedence *precedence = &host->watcher.precedence;
+	struct stickiness *stickiness = &host->watcher.stickiness;
 
-	precedence_begin(precedence, INTERVAL_MS);
+	stickiness_begin(stickiness, INTERVAL_MS);
 	for (int peer = 0; peer < NODES; peer++)
 		if (peer != node && host->file.priorities[peer])
 			host->watcher.peers[peer].configured =
@@ -274,17 +274,18 @@ care_for_priority(struct host *host, int node)
 		else
 			memset(&host->watcher.peers[peer], 0,
 			    sizeof(*host->watcher.peers));
-	if (precedence->configured != host->file.priorities[node])
-		precedence->priority = host->file.priorities[node];
-	precedence->configured = host->file.priorities[node];
-	precedence_judge(
-	    precedence, host->watcher.peers, NODES, host->keepalived.state == MASTER);
+	if (stickiness->configured != host->file.priorities[node])
+		stickiness->priority = host->file.priorities[node];
+	stickiness->configured = host->file.priorities[node];
+	stickiness_judge(
+	    stickiness, host->watcher.peers, NODES, host->keepalived.state == MASTER);
 	if (!host->watcher.awaits_election)
 		host->priority_offset =
-		    (int16_t)(precedence->priority - precedence->configured);
+		    (int16_t)(stickiness->priority - stickiness->configured);
 }
 
-/* Only the heartbeats in IP protocol 112 are signs of life for precedence.c. */
+/* Only the heartbeats in IP protocol 112 are signs of life for stickiness.c.
+ */
 static void
 show_presence(struct world *world, int from)
 {
@@ -298,7 +299,7 @@ show_presence(struct world *world, int from)
 		    (sender->faults | host->faults) & BIT(NO_ADDRESS) ||
 		    !sender->file.priorities[to] || !host->file.priorities[from])
 			continue;
-		precedence_note_contact(&host->watcher.peers[from]);
+		stickiness_note_contact(&host->watcher.peers[from]);
 		host->watcher.peers[from].says_active = sender->vips;
 	}
 }
@@ -452,8 +453,8 @@ pass_on(struct host *host, int milliseconds)
 	holders_pass(&watcher->holders, milliseconds);
 	fitness_pass(&watcher->fitness, milliseconds);
 	if (adjusts_priority(host))
-		precedence_pass(
-		    &watcher->precedence, watcher->peers, NODES, milliseconds);
+		stickiness_pass(
+		    &watcher->stickiness, watcher->peers, NODES, milliseconds);
 }
 
 static void

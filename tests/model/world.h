@@ -1,7 +1,7 @@
 /*
  * Three nodes around the watcher's decisions: keepalived, HAProxy's unit, the kernel
- * and the link are models; holders.c, fitness.c, impairment.c, precedence.c and
- * keepalived_care.c are the product's.
+ * and the link are models; holders.c, fitness.c, impairment.c, stickiness.c
+ * and keepalived_care.c are the product's.
  *
  * A tick is a second, with one advertisement and one announcement of each active node.
  * That keeps the order of the default time-outs: an announcement is missed after 1.25
@@ -15,7 +15,7 @@
 #include "failover/holders.h"
 #include "failover/impairment.h"
 #include "failover/keepalived_care.h"
-#include "failover/precedence.h"
+#include "failover/stickiness.h"
 
 /* What VRRP gets from a cluster file. */
 struct file {
@@ -70,8 +70,8 @@ struct watcher {
 	struct holders holders;
 	struct fitness fitness;
 	struct keepalived_care care;
-	struct precedence precedence;
-	struct precedence_peer peers[NODES];
+	struct stickiness stickiness;
+	struct stickiness_peer peers[NODES];
 	struct impairment impairment;
 	uint8_t flags[NODES], lives[NODES]; /* of the last heartbeats */
 	uint8_t holder_priority;

@@ -7,7 +7,7 @@
 #include "failover/impairment.h"
 #include "vrrp/vrrp_directory.h"
 
-static struct precedence_peer *
+static struct stickiness_peer *
 find_peer(struct priority_care *care, const struct address *address)
 {
 	for (size_t i = 0; i < care->count; i++)
@@ -19,21 +19,21 @@ find_peer(struct priority_care *care, const struct address *address)
 void
 priority_care_note_contact(struct priority_care *care, const struct address *sender)
 {
-	struct precedence_peer *peer = find_peer(care, sender);
+	struct stickiness_peer *peer = find_peer(care, sender);
 
 	if (peer)
-		precedence_note_contact(peer);
+		stickiness_note_contact(peer);
 }
 
 void
 priority_care_note_advert(struct priority_care *care, const struct address *sender,
     int priority, bool is_active)
 {
-	struct precedence_peer *peer = find_peer(care, sender);
+	struct stickiness_peer *peer = find_peer(care, sender);
 
 	if (!peer)
 		return;
-	precedence_note_advert(&care->precedence, peer, priority, is_active);
+	stickiness_note_advert(&care->stickiness, peer, priority, is_active);
 	care->last_master = *sender;
 }
 
@@ -46,24 +46,24 @@ follow_nodes(struct priority_care *care, const struct priority_facts *facts)
 	care->count = 0;
 	for (size_t i = 0; i < facts->cluster->node_count; i++) {
 		const struct node *node = &facts->cluster->nodes[i];
-		struct precedence_peer *peer = &care->peers[care->count];
-		const struct precedence_peer *known =
+		struct stickiness_peer *peer = &care->peers[care->count];
+		const struct stickiness_peer *known =
 		    find_peer(&before, &node->address);
 
 		if (node == facts->self)
 			continue;
-		*peer = known ? *known : (struct precedence_peer){0};
+		*peer = known ? *known : (struct stickiness_peer){0};
 		care->addresses[care->count++] = node->address;
 		peer->configured =
 		    node->roles & NODE_PROXY ? (uint8_t)node->priority : 0;
 		peer->says_active = facts->heartbeats->at[i].flags & FLAG_ACTIVE;
 		/* Such a node sends no heartbeat, but can show who is cut off. */
 		if (!peer->configured && facts->has_answered[i])
-			precedence_note_contact(peer);
+			stickiness_note_contact(peer);
 	}
-	if (care->precedence.configured != facts->self->priority)
-		care->precedence.priority = (uint8_t)facts->self->priority;
-	care->precedence.configured = (uint8_t)facts->self->priority;
+	if (care->stickiness.configured != facts->self->priority)
+		care->stickiness.priority = (uint8_t)facts->self->priority;
+	care->stickiness.configured = (uint8_t)facts->self->priority;
 }
 
 /*
@@ -73,7 +73,7 @@ follow_nodes(struct priority_care *care, const struct priority_facts *facts)
 static void
 count_loss(struct priority_care *care, enum vrrp_state state)
 {
-	if (care->precedence.restraint > PRECEDENCE_SILENCE_MS)
+	if (care->stickiness.hold_down_ms > STICKINESS_SILENCE_MS)
 		care->is_defending = false;
 	if (care->is_defending && state == VRRP_BACKUP) {
 		memmove(care->losses, care->losses + 1,
@@ -84,10 +84,10 @@ count_loss(struct priority_care *care, enum vrrp_state state)
 	}
 	if (state != VRRP_MASTER)
 		care->is_defending = false;
-	else if (!care->precedence.restraint)
+	else if (!care->stickiness.hold_down_ms)
 		care->is_defending =
-		    care->precedence.priority >
-		    MIN(care->precedence.configured, PRECEDENCE_CEILING);
+		    care->stickiness.priority >
+		    MIN(care->stickiness.configured, STICKINESS_CEILING);
 }
 
 void
@@ -98,10 +98,10 @@ priority_care_run(
 
 	if (facts->self && !facts->cluster->preempt) {
 		follow_nodes(care, facts);
-		precedence_judge(&care->precedence, care->peers, care->count,
+		stickiness_judge(&care->stickiness, care->peers, care->count,
 		    facts->state == VRRP_MASTER);
 		count_loss(care, facts->state);
-		offset = care->precedence.priority - care->precedence.configured;
+		offset = care->stickiness.priority - care->stickiness.configured;
 	}
 	/*
 	 * A backup whose priority changes forgets a resignation, and waits for the

@@ -1,7 +1,7 @@
 /*
- * Connects precedence.h to this node: gives it the cluster file's priorities and the
- * peers' signs of life, tells keepalived the result, and reports if the virtual IP
- * keeps being taken away nevertheless.
+ * Connects stickiness.h to this node: gives it the cluster file's priorities
+ * and the peers' signs of life, tells keepalived the result, and reports if the virtual
+ * IP keeps being taken away nevertheless.
  */
 #ifndef CMONHA_FAILOVER_PRIORITY_CARE_H
 #define CMONHA_FAILOVER_PRIORITY_CARE_H
@@ -10,7 +10,7 @@
 
 #include "base/clock.h"
 #include "failover/heartbeat.h"
-#include "failover/precedence.h"
+#include "failover/stickiness.h"
 #include "failover/transitions.h"
 
 /* This number of losses within this time is a problem. */
@@ -19,9 +19,9 @@
 
 /* This structure starts zeroed. */
 struct priority_care {
-	struct precedence precedence;
+	struct stickiness stickiness;
 	/* Both have the other nodes, in the order of the cluster file. */
-	struct precedence_peer peers[NODES_MAX];
+	struct stickiness_peer peers[NODES_MAX];
 	struct address addresses[NODES_MAX];
 	size_t count;
 	bool is_defending;          /* it has stayed, and has raised its priority */

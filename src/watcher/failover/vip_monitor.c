@@ -37,7 +37,7 @@ vip_monitor_open(struct vip_monitor *monitor, const struct settings *settings)
 	if (!monitor->instance.vips.count)
 		return 0;
 	holders_begin(&monitor->holders, monitor->instance.interval);
-	precedence_begin(&monitor->priority.precedence, monitor->instance.interval);
+	stickiness_begin(&monitor->priority.stickiness, monitor->instance.interval);
 	monitor->adverts = open_adverts(&monitor->instance);
 	if (monitor->adverts < 0 ||
 	    neighbour_open(&monitor->link, settings->interface) < 0)

@@ -1,4 +1,4 @@
-#include "failover/precedence.h"
+#include "failover/stickiness.h"
 
 #include <limits.h>
 #include <sys/param.h>
@@ -11,52 +11,52 @@
 #define RESOLUTION_MS 2000
 
 void
-precedence_begin(struct precedence *self, int interval)
+stickiness_begin(struct stickiness *self, int interval)
 {
-	self->settling = RESOLUTION_MS + 2 * interval;
+	self->convergence_ms = RESOLUTION_MS + 2 * interval;
 }
 
 static bool
-is_present(const struct precedence_peer *peer)
+is_present(const struct stickiness_peer *peer)
 {
-	return peer->contact > PRECEDENCE_SILENCE_MS;
+	return peer->presence_ms > STICKINESS_SILENCE_MS;
 }
 
 /* A master whose keepalived hangs sends no advertisement, but its heartbeats go on. */
 static void
-age_peer(const struct precedence *self, struct precedence_peer *peer, int milliseconds)
+age_peer(const struct stickiness *self, struct stickiness_peer *peer, int milliseconds)
 {
 	bool was_present = is_present(peer);
 
-	clock_count_down(&peer->contact, milliseconds);
+	clock_count_down(&peer->presence_ms, milliseconds);
 	if (was_present && !is_present(peer))
-		peer->rivalry = self->settling;
+		peer->rival_ms = self->convergence_ms;
 	else if (was_present && !peer->says_active)
-		clock_count_down(&peer->rivalry, milliseconds);
-	if (!peer->rivalry)
+		clock_count_down(&peer->rival_ms, milliseconds);
+	if (!peer->rival_ms)
 		peer->advertised = 0;
 }
 
 void
-precedence_pass(struct precedence *self, struct precedence_peer *peers, size_t count,
+stickiness_pass(struct stickiness *self, struct stickiness_peer *peers, size_t count,
     int milliseconds)
 {
 	size_t present = 0, just_lost = 0;
 
 	/* The watcher runs every second, so this node has stalled and not its peers. */
-	if (milliseconds >= PRECEDENCE_SILENCE_MS) {
-		self->restraint = self->settling;
+	if (milliseconds >= STICKINESS_SILENCE_MS) {
+		self->hold_down_ms = self->convergence_ms;
 		return;
 	}
-	clock_count_down(&self->restraint, milliseconds);
+	clock_count_down(&self->hold_down_ms, milliseconds);
 	if (self->is_cut_off)
-		self->restraint = self->settling;
+		self->hold_down_ms = self->convergence_ms;
 	FOR_EACH (peer, peers, count) {
 		age_peer(self, peer, milliseconds);
 		if (is_present(peer)) {
 			present++;
-			self->companion = peer->configured;
-		} else if (peer->contact) {
+			self->last_peer_priority = peer->configured;
+		} else if (peer->presence_ms) {
 			just_lost++;
 		}
 	}
@@ -66,28 +66,28 @@ precedence_pass(struct precedence *self, struct precedence_peer *peers, size_t c
 }
 
 void
-precedence_note_contact(struct precedence_peer *peer)
+stickiness_note_contact(struct stickiness_peer *peer)
 {
-	peer->contact = 2 * PRECEDENCE_SILENCE_MS;
+	peer->presence_ms = 2 * STICKINESS_SILENCE_MS;
 }
 
 void
-precedence_note_advert(
-    struct precedence *self, struct precedence_peer *peer, int priority, bool is_active)
+stickiness_note_advert(
+    struct stickiness *self, struct stickiness_peer *peer, int priority, bool is_active)
 {
 	peer->advertised = (uint8_t)priority;
-	peer->rivalry = priority ? self->settling : 0;
+	peer->rival_ms = priority ? self->convergence_ms : 0;
 	/* A master to which keepalived defers is not outranked while it is heard. */
 	if (!is_active || priority >= self->priority)
-		self->restraint = MAX(self->restraint, PRECEDENCE_SILENCE_MS);
+		self->hold_down_ms = MAX(self->hold_down_ms, STICKINESS_SILENCE_MS);
 }
 
 /* Lowers a configured priority to the ceiling, and keeps the order of the nodes. */
 static int
-capped(const struct precedence *self, const struct precedence_peer *peers, size_t count,
+capped(const struct stickiness *self, const struct stickiness_peer *peers, size_t count,
     int configured)
 {
-	int ceiling = PRECEDENCE_CEILING - (self->configured > configured);
+	int ceiling = STICKINESS_CEILING - (self->configured > configured);
 
 	FOR_EACH (peer, peers, count)
 		ceiling -= peer->configured > configured;
@@ -96,20 +96,20 @@ capped(const struct precedence *self, const struct precedence_peer *peers, size_
 
 static int
 outrank(
-    const struct precedence *self, const struct precedence_peer *peers, size_t count)
+    const struct stickiness *self, const struct stickiness_peer *peers, size_t count)
 {
 	int priority = capped(self, peers, count, self->configured);
-	bool has_rival = false, has_witness = false, is_alone = true;
+	bool has_rival = false, has_plain_backup = false, is_alone = true;
 
 	FOR_EACH (peer, peers, count) {
 		int usual = capped(self, peers, count, peer->configured);
 
 		is_alone &= !is_present(peer);
-		if (peer->rivalry) {
+		if (peer->rival_ms) {
 			has_rival = true;
 			priority = MAX(priority, MAX(usual, peer->advertised) + 1);
 		} else if (is_present(peer)) {
-			has_witness = true;
+			has_plain_backup = true;
 		}
 	}
 	/*
@@ -117,29 +117,29 @@ outrank(
 	 * the other is not cut off, and goes further. If neither does, they cannot tell
 	 * who is away, and the configured priorities decide.
 	 */
-	if (has_rival && !has_witness &&
-	    (!is_alone || self->configured > self->companion))
+	if (has_rival && !has_plain_backup &&
+	    (!is_alone || self->configured > self->last_peer_priority))
 		priority += 2;
 	return MIN(priority, PRIORITY_MAX);
 }
 
 void
-precedence_judge(struct precedence *self, const struct precedence_peer *peers,
+stickiness_judge(struct stickiness *self, const struct stickiness_peer *peers,
     size_t count, bool is_active)
 {
 	if (!is_active || self->is_cut_off)
 		self->priority = (uint8_t)capped(self, peers, count, self->configured);
-	else if (!self->restraint)
+	else if (!self->hold_down_ms)
 		self->priority = (uint8_t)outrank(self, peers, count);
 }
 
 int
-precedence_next_change(const struct precedence_peer *peers, size_t count)
+stickiness_next_change(const struct stickiness_peer *peers, size_t count)
 {
 	int next = INT_MAX;
 
 	FOR_EACH (peer, peers, count)
 		if (is_present(peer))
-			next = MIN(next, peer->contact - PRECEDENCE_SILENCE_MS);
+			next = MIN(next, peer->presence_ms - STICKINESS_SILENCE_MS);
 	return next;
 }

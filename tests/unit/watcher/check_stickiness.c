@@ -26,14 +26,14 @@ static int
 after(int milliseconds, unsigned heard)
 {
 	for (; milliseconds > 0; milliseconds -= STEP_MS) {
-		precedence_pass(&care.precedence, care.peers, care.count, STEP_MS);
+		stickiness_pass(&care.stickiness, care.peers, care.count, STEP_MS);
 		for (size_t i = 0; i < parsed_cluster->node_count; i++)
 			if (heard >> i & 1)
 				priority_care_note_contact(
 				    &care, &parsed_cluster->nodes[i].address);
 		priority_care_run(&care, &facts, scratch);
 	}
-	return care.precedence.priority;
+	return care.stickiness.priority;
 }
 
 static void
@@ -46,7 +46,7 @@ advertise(int node, int priority)
 static void
 stall(void)
 {
-	precedence_pass(&care.precedence, care.peers, care.count, 5000);
+	stickiness_pass(&care.stickiness, care.peers, care.count, 5000);
 }
 
 static void
@@ -61,7 +61,7 @@ begin(void)
 	    .heartbeats = &heartbeats,
 	    .has_answered = has_answered,
 	    .state = VRRP_MASTER};
-	precedence_begin(&care.precedence, 350);
+	stickiness_begin(&care.stickiness, 350);
 	ck_assert_int_eq(after(5000, NOBODY), 140);
 	ck_assert_int_eq(after(1000, BOTH), 140);
 	scratch_expect(OFFSET_FILE, "0\n");
@@ -70,16 +70,16 @@ begin(void)
 static int
 beside_absent_peer(int own, int other, bool is_active)
 {
-	struct precedence self = {
-	    .configured = (uint8_t)own, .companion = (uint8_t)other};
-	const struct precedence_peer peer = {
-	    .configured = (uint8_t)other, .rivalry = 1};
+	struct stickiness self = {
+	    .configured = (uint8_t)own, .last_peer_priority = (uint8_t)other};
+	const struct stickiness_peer peer = {
+	    .configured = (uint8_t)other, .rival_ms = 1};
 
-	precedence_judge(&self, &peer, 1, is_active);
+	stickiness_judge(&self, &peer, 1, is_active);
 	return self.priority;
 }
 
-TEST_CASE(precedence)
+TEST_CASE(stickiness)
 {
 	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
@@ -97,7 +97,7 @@ TEST(every_pair_of_priorities)
 
 			if (active <= other || active > 254 ||
 			    (a > b) != (standby > other) ||
-			    a - standby > (a < PRECEDENCE_CEILING ? 0 : 4))
+			    a - standby > (a < STICKINESS_CEILING ? 0 : 4))
 				ck_abort_msg("priorities %d and %d", a, b);
 		}
 	advertise(0, 254);
@@ -107,10 +107,10 @@ TEST(every_pair_of_priorities)
 TEST(an_absent_standby_is_outranked_until_it_has_settled)
 {
 	ck_assert_int_eq(after(1400, THIRD), 140);
-	ck_assert_int_eq(precedence_next_change(care.peers, care.count), 100);
+	ck_assert_int_eq(stickiness_next_change(care.peers, care.count), 100);
 	ck_assert_int_eq(after(100, THIRD), 181);
 	scratch_expect(OFFSET_FILE, "41\n");
-	ck_assert_int_eq(precedence_next_change(care.peers, care.count), 1500);
+	ck_assert_int_eq(stickiness_next_change(care.peers, care.count), 1500);
 	ck_assert_int_eq(after(60000, THIRD), 181);
 	ck_assert_int_eq(after(2500, BOTH), 181);
 	ck_assert_int_eq(after(500, BOTH), 140);
@@ -132,7 +132,7 @@ TEST(a_node_that_has_stalled_raises_nothing)
 {
 	facts.state = VRRP_BACKUP;
 	advertise(2, 139);
-	ck_assert_int_gt(care.precedence.restraint, 0);
+	ck_assert_int_gt(care.stickiness.hold_down_ms, 0);
 	advertise(2, 141);
 	stall();
 	facts.state = VRRP_MASTER;

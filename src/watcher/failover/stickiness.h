@@ -11,60 +11,62 @@
  * The functions are pure, so that tests/model can search them. Times are remaining
  * milliseconds.
  */
-#ifndef CMONHA_FAILOVER_PRECEDENCE_H
-#define CMONHA_FAILOVER_PRECEDENCE_H
+#ifndef CMONHA_FAILOVER_STICKINESS_H
+#define CMONHA_FAILOVER_STICKINESS_H
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
 /* Higher priorities are lowered to this one, so that they can be exceeded. */
-#define PRECEDENCE_CEILING 250
+#define STICKINESS_CEILING 250
 
 /*
  * A peer is away after this silence. It is longer than the second between heartbeats,
  * and shorter than a pause that causes an election with the default settings.
  */
-#define PRECEDENCE_SILENCE_MS 1500
+#define STICKINESS_SILENCE_MS 1500
 
 /* Both structures start zeroed. */
-struct precedence_peer {
-	int contact;        /* this counts down from twice the silence above */
-	int rivalry;        /* for this time the peer may turn out to be a master */
+struct stickiness_peer {
+	int presence_ms;    /* this counts down from twice the silence above */
+	int rival_ms;       /* for this time the peer may turn out to be a master */
 	uint8_t advertised; /* its last priority, for as long as the rivalry lasts */
 	/* The caller keeps these two up to date. */
 	uint8_t configured; /* its priority in the cluster file; 0 if it is no proxy */
 	bool says_active;   /* in its heartbeat */
 };
 
-struct precedence {
-	int settling;  /* two masters that hear each other are one after this time */
-	int restraint; /* an active node leaves its priority alone for this time */
-	uint8_t companion;  /* the configured priority of the last peer to be present */
-	uint8_t configured; /* this node's; the caller keeps it up to date */
-	uint8_t priority;   /* the result */
-	uint8_t present;    /* the number of peers that are not away */
-	bool is_cut_off;    /* it has lost most nodes at once, and none is back */
+struct stickiness {
+	int convergence_ms; /* two masters that hear each other are one after this time
+			     */
+	int hold_down_ms;   /* an active node leaves its priority alone for this time */
+	uint8_t last_peer_priority; /* the configured priority of the last peer to be
+				       present */
+	uint8_t configured;         /* this node's; the caller keeps it up to date */
+	uint8_t priority;           /* the result */
+	uint8_t present;            /* the number of peers that are not away */
+	bool is_cut_off; /* it has lost most nodes at once, and none is back */
 };
 
 /* Call this at the start, and with each new interval between advertisements. */
-void precedence_begin(struct precedence *self, int interval);
+void stickiness_begin(struct stickiness *self, int interval);
 
-void precedence_pass(struct precedence *self, struct precedence_peer *peers,
+void stickiness_pass(struct stickiness *self, struct stickiness_peer *peers,
     size_t count, int milliseconds);
 
 /* Records a sign of life that the peer gives every second, such as a heartbeat. */
-void precedence_note_contact(struct precedence_peer *peer);
+void stickiness_note_contact(struct stickiness_peer *peer);
 
 /* Records an advertisement that keepalived accepts. */
-void precedence_note_advert(struct precedence *self, struct precedence_peer *peer,
+void stickiness_note_advert(struct stickiness *self, struct stickiness_peer *peer,
     int priority, bool is_active);
 
 /* Sets `priority`. */
-void precedence_judge(struct precedence *self, const struct precedence_peer *peers,
+void stickiness_judge(struct stickiness *self, const struct stickiness_peer *peers,
     size_t count, bool is_active);
 
 /* Returns the time until the next peer would count as away, or INT_MAX. */
-int precedence_next_change(const struct precedence_peer *peers, size_t count);
+int stickiness_next_change(const struct stickiness_peer *peers, size_t count);
 
 #endif
