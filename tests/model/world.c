@@ -260,7 +260,7 @@ ask(struct world *world, int node)
 		holders_note(holders, NEIGHBOUR_ANSWERS, macs[STRANGER], 0);
 }
 
-/* Models failover/priority_care.c. */
+/* Models failover/vrrp_priority.c. */
 static void
 care_for_priority(struct host *host, int node)
 {

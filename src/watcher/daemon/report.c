@@ -234,7 +234,7 @@ report_write(const struct watched *now, const char *root)
 	json_object_set_new(
 	    all, "drained_peers", leadership_list_drained(&now->leadership));
 	json_object_set_new(all, "problems", list_problems(now));
-	priority_care_add_finding(&now->monitor.priority, member(all, "problems"));
+	vrrp_priority_add_finding(&now->monitor.priority, member(all, "problems"));
 	prober_add_findings(&now->prober, &facts, member(all, "problems"));
 	json_object_set_new(all, "notes", list_notes(now));
 	return members_write(BELOW(root, WATCH_REPORT_FILE), all);

@@ -59,7 +59,7 @@ read_advert(
 	if (!vrrp_socket_receive(monitor->adverts, &packet))
 		return false;
 	if (heartbeat_has_type(packet.bytes, packet.length))
-		priority_care_note_contact(&monitor->priority, &packet.sender);
+		vrrp_priority_note_contact(&monitor->priority, &packet.sender);
 	if (vrrp_addresses_find(&settings->peers, &packet.sender) >= 0 &&
 	    heartbeats_note(
 		&monitor->heartbeats, packet.bytes, packet.length, HEARTBEAT_BY_IP))
@@ -80,7 +80,7 @@ read_advert(
 		return true;
 	holders_note_advert(
 	    &monitor->holders, advert.priority, advert.interval, instance->patience);
-	priority_care_note_advert(
+	vrrp_priority_note_advert(
 	    &monitor->priority, &packet.sender, advert.priority, is_active);
 	monitor->holder_priority = advert.priority;
 	monitor->election_due =

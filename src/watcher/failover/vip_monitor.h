@@ -8,14 +8,14 @@
 
 #include "failover/heartbeat.h"
 #include "failover/holders.h"
-#include "failover/priority_care.h"
+#include "failover/vrrp_priority.h"
 #include "failover/settings.h"
 #include "vrrp/vrrp_instance.h"
 
 struct vip_monitor {
 	struct vrrp_instance instance; /* as keepalived runs it */
 	struct holders holders;
-	struct priority_care priority;
+	struct vrrp_priority priority;
 	struct neighbour_link link;
 	struct heartbeats heartbeats;
 	/*

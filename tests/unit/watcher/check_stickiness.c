@@ -2,7 +2,7 @@
  * What tests/model leaves out: every pair of priorities, times below a second, nodes
  * that are no proxies, keepalived's file, and the report of repeated losses.
  */
-#include "failover/priority_care.h"
+#include "failover/vrrp_priority.h"
 
 #include "base/member.h"
 #include "parsed.h"
@@ -16,7 +16,7 @@
 /* This node is cc2, with priority 140 between 180 and 100. */
 enum { NOBODY = 0, FIRST = 1 << 0, THIRD = 1 << 2, BOTH = FIRST | THIRD };
 
-static struct priority_care care;
+static struct vrrp_priority setter;
 static struct priority_facts facts;
 static struct heartbeats heartbeats;
 static bool has_answered[NODES_MAX];
@@ -26,34 +26,35 @@ static int
 after(int milliseconds, unsigned heard)
 {
 	for (; milliseconds > 0; milliseconds -= STEP_MS) {
-		stickiness_pass(&care.stickiness, care.peers, care.count, STEP_MS);
+		stickiness_pass(
+		    &setter.stickiness, setter.peers, setter.count, STEP_MS);
 		for (size_t i = 0; i < parsed_cluster->node_count; i++)
 			if (heard >> i & 1)
-				priority_care_note_contact(
-				    &care, &parsed_cluster->nodes[i].address);
-		priority_care_run(&care, &facts, scratch);
+				vrrp_priority_note_contact(
+				    &setter, &parsed_cluster->nodes[i].address);
+		vrrp_priority_run(&setter, &facts, scratch);
 	}
-	return care.stickiness.priority;
+	return setter.stickiness.priority;
 }
 
 static void
 advertise(int node, int priority)
 {
-	priority_care_note_advert(&care, &parsed_cluster->nodes[node].address, priority,
-	    facts.state == VRRP_MASTER);
+	vrrp_priority_note_advert(&setter, &parsed_cluster->nodes[node].address,
+	    priority, facts.state == VRRP_MASTER);
 }
 
 static void
 stall(void)
 {
-	stickiness_pass(&care.stickiness, care.peers, care.count, 5000);
+	stickiness_pass(&setter.stickiness, setter.peers, setter.count, 5000);
 }
 
 static void
 begin(void)
 {
 	ck_assert_int_eq(parsed_from(VIP NODES), 0);
-	care = (struct priority_care){0};
+	setter = (struct vrrp_priority){0};
 	heartbeats = (struct heartbeats){0};
 	memset(has_answered, 0, sizeof(has_answered));
 	facts = (struct priority_facts){.cluster = parsed_cluster,
@@ -61,7 +62,7 @@ begin(void)
 	    .heartbeats = &heartbeats,
 	    .has_answered = has_answered,
 	    .state = VRRP_MASTER};
-	stickiness_begin(&care.stickiness, 350);
+	stickiness_begin(&setter.stickiness, 350);
 	ck_assert_int_eq(after(5000, NOBODY), 140);
 	ck_assert_int_eq(after(1000, BOTH), 140);
 	scratch_expect(OFFSET_FILE, "0\n");
@@ -107,10 +108,10 @@ TEST(every_pair_of_priorities)
 TEST(an_absent_standby_is_outranked_until_it_has_settled)
 {
 	ck_assert_int_eq(after(1400, THIRD), 140);
-	ck_assert_int_eq(stickiness_next_change(care.peers, care.count), 100);
+	ck_assert_int_eq(stickiness_next_change(setter.peers, setter.count), 100);
 	ck_assert_int_eq(after(100, THIRD), 181);
 	scratch_expect(OFFSET_FILE, "41\n");
-	ck_assert_int_eq(stickiness_next_change(care.peers, care.count), 1500);
+	ck_assert_int_eq(stickiness_next_change(setter.peers, setter.count), 1500);
 	ck_assert_int_eq(after(60000, THIRD), 181);
 	ck_assert_int_eq(after(2500, BOTH), 181);
 	ck_assert_int_eq(after(500, BOTH), 140);
@@ -132,7 +133,7 @@ TEST(a_node_that_has_stalled_raises_nothing)
 {
 	facts.state = VRRP_BACKUP;
 	advertise(2, 139);
-	ck_assert_int_gt(care.stickiness.hold_down_ms, 0);
+	ck_assert_int_gt(setter.stickiness.hold_down_ms, 0);
 	advertise(2, 141);
 	stall();
 	facts.state = VRRP_MASTER;
@@ -223,7 +224,7 @@ TEST_EACH(repeated_losses_are_reported, ENDINGS)
 		after(100, BOTH);
 		facts.state = _i == RESIGNED ? VRRP_FAULT : VRRP_BACKUP;
 		after(5000, BOTH);
-		priority_care_add_finding(&care, findings);
+		vrrp_priority_add_finding(&setter, findings);
 	}
 	ck_assert_uint_eq(json_array_size(findings), _i == TAKEN);
 	if (_i == TAKEN)

@@ -3,8 +3,8 @@
  * and the peers' signs of life, tells keepalived the result, and reports if the virtual
  * IP keeps being taken away nevertheless.
  */
-#ifndef CMONHA_FAILOVER_PRIORITY_CARE_H
-#define CMONHA_FAILOVER_PRIORITY_CARE_H
+#ifndef CMONHA_FAILOVER_VRRP_PRIORITY_H
+#define CMONHA_FAILOVER_VRRP_PRIORITY_H
 
 #include <jansson.h>
 
@@ -18,7 +18,7 @@
 #define LOSSES_MINUTES  10
 
 /* This structure starts zeroed. */
-struct priority_care {
+struct vrrp_priority {
 	struct stickiness stickiness;
 	/* Both have the other nodes, in the order of the cluster file. */
 	struct stickiness_peer peers[NODES_MAX];
@@ -43,14 +43,14 @@ struct priority_facts {
 
 /* These ignore an address that is not another node's. */
 void
-priority_care_note_contact(struct priority_care *care, const struct address *sender);
-void priority_care_note_advert(struct priority_care *care, const struct address *sender,
+vrrp_priority_note_contact(struct vrrp_priority *self, const struct address *sender);
+void vrrp_priority_note_advert(struct vrrp_priority *self, const struct address *sender,
     int priority, bool is_active);
 
 /* Call this after every event. keepalived's file is below the directory `root`. */
-void priority_care_run(
-    struct priority_care *care, const struct priority_facts *facts, const char *root);
+void vrrp_priority_run(
+    struct vrrp_priority *self, const struct priority_facts *facts, const char *root);
 
-void priority_care_add_finding(const struct priority_care *care, json_t *findings);
+void vrrp_priority_add_finding(const struct vrrp_priority *self, json_t *findings);
 
 #endif
