@@ -1,7 +1,7 @@
 /*
- * Restarts the HAProxys for which the watcher has asked (daemon/haproxy_care.h), unless
- * they could not start again, or somebody has stopped or restarted them meanwhile. The
- * proxy's unit hands the virtual IP over before it stops.
+ * Restarts the HAProxys for which the watcher has asked (daemon/haproxy_watchdog.h),
+ * unless they could not start again, or somebody has stopped or restarted them
+ * meanwhile. The proxy's unit hands the virtual IP over before it stops.
  */
 #ifndef CMONHA_INSPECT_HAPROXY_RESTART_H
 #define CMONHA_INSPECT_HAPROXY_RESTART_H

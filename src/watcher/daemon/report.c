@@ -161,8 +161,8 @@ list_notes(const struct watched *now)
 	    "client on one proxy",
 	    notes);
 	prober_add_notes(&now->prober, notes);
-	haproxy_care_add_note(&now->proxy_care, notes);
-	haproxy_care_add_note(&now->leader_care, notes);
+	haproxy_watchdog_add_note(&now->proxy_watchdog, notes);
+	haproxy_watchdog_add_note(&now->leader_watchdog, notes);
 	return notes;
 }
 

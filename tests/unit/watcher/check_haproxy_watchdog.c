@@ -1,7 +1,7 @@
 /*
  * When the watcher asks for a restart of HAProxy. The test takes the inspection's part.
  */
-#include "daemon/haproxy_care.h"
+#include "daemon/haproxy_watchdog.h"
 
 #include "base/member.h"
 #include "host/restart_request.h"
@@ -12,7 +12,7 @@
 #define PID_FILE "run/cmonha-ui/haproxy.pid"
 #define LONG     300
 
-static struct haproxy_care care;
+static struct haproxy_watchdog watchdog;
 
 static void
 begin(void)
@@ -21,14 +21,14 @@ begin(void)
 	scratch_put(PID_FILE, "77\n", 0644);
 	scratch_put("haproxy.cfg",
 	    "\tbind *:81\n\tbind /run/cmonha-ui/81.sock mode 600\n", 0600);
-	care = (struct haproxy_care){
+	watchdog = (struct haproxy_watchdog){
 	    .root = scratch, .file = "/haproxy.cfg", .service = SERVICE_HAPROXY};
 }
 
 static void
 end(void)
 {
-	text_free(&care.sockets.paths);
+	text_free(&watchdog.sockets.paths);
 }
 
 /* Returns the seconds until a restart is requested, or LONG if none is. */
@@ -37,12 +37,12 @@ seconds_until_request(bool is_silent)
 {
 	int seconds = 1;
 
-	while (!haproxy_care_tick(&care, is_silent, 1000) && seconds < LONG)
+	while (!haproxy_watchdog_tick(&watchdog, is_silent, 1000) && seconds < LONG)
 		seconds++;
 	return seconds;
 }
 
-TEST_CASE(haproxy_care)
+TEST_CASE(haproxy_watchdog)
 {
 	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(tcase, begin, end);
@@ -59,13 +59,13 @@ TEST(a_hang_with_growing_pauses)
 TEST(an_answer_withdraws_the_request)
 {
 	seconds_until_request(true);
-	ck_assert(!haproxy_care_tick(&care, false, 1000));
+	ck_assert(!haproxy_watchdog_tick(&watchdog, false, 1000));
 	ck_assert(!restart_request_exists(scratch, SERVICE_HAPROXY));
 }
 
 TEST(a_frozen_machine_is_no_hang)
 {
-	ck_assert(!haproxy_care_tick(&care, true, 10 * HAPROXY_HUNG_MS));
+	ck_assert(!haproxy_watchdog_tick(&watchdog, true, 10 * HAPROXY_HUNG_MS));
 }
 
 TEST(never_during_an_apply)
@@ -91,11 +91,11 @@ TEST(only_a_socket_that_is_bound_can_be_lost)
 	    "0: 00000002 00000000 00010000 0001 01 9 /run/cmonha-ui/81.sock.77.tmp\n",
 	    0644);
 	ck_assert_int_eq(seconds_until_request(false), 3);
-	haproxy_care_add_note(&care, notes);
+	haproxy_watchdog_add_note(&watchdog, notes);
 	ck_assert_uint_eq(json_array_size(notes), 0);
 	scratch_put(PID_FILE, "78\n", 0644);
-	haproxy_care_tick(&care, false, 1000);
-	haproxy_care_add_note(&care, notes);
+	haproxy_watchdog_tick(&watchdog, false, 1000);
+	haproxy_watchdog_add_note(&watchdog, notes);
 	ck_assert_ptr_nonnull(strstr(member_string(json_array_get(notes, 0), "text"),
 	    "had lost its socket /run/cmonha-ui/81.sock, and was restarted"));
 }
@@ -123,7 +123,7 @@ TEST(a_failed_read_is_repeated)
 	    "0: 00000002 00000000 00010000 0001 01 9 /run/cmonha-ui/81.sock.77.tmp\n",
 	    0644);
 	descriptors_exhaust();
-	ck_assert(!haproxy_care_tick(&care, false, 1000));
+	ck_assert(!haproxy_watchdog_tick(&watchdog, false, 1000));
 	descriptors_restore();
 	ck_assert_int_eq(seconds_until_request(false), 3);
 }

@@ -7,8 +7,8 @@
  * The virtual IP is handed over first. There is no restart during an apply, if "haproxy
  * -c" rejects the configuration, or if the administrator has stopped the unit.
  */
-#ifndef CMONHA_DAEMON_HAPROXY_CARE_H
-#define CMONHA_DAEMON_HAPROXY_CARE_H
+#ifndef CMONHA_DAEMON_HAPROXY_WATCHDOG_H
+#define CMONHA_DAEMON_HAPROXY_WATCHDOG_H
 
 #include <jansson.h>
 #include <time.h>
@@ -22,7 +22,7 @@
 #define HAPROXY_FIRST_PAUSE_MS 60000
 
 /* All but the first three members are zeroed at first. */
-struct haproxy_care {
+struct haproxy_watchdog {
 	const char *root, *file;
 	enum service service;
 	struct bound_sockets sockets;
@@ -39,12 +39,13 @@ struct haproxy_care {
  * Call this about once a second, with the time since the last call. It returns whether
  * a restart request is waiting for the inspection.
  */
-bool haproxy_care_tick(struct haproxy_care *care, bool is_silent, int milliseconds);
+bool haproxy_watchdog_tick(
+    struct haproxy_watchdog *watchdog, bool is_silent, int milliseconds);
 
 /*
  * Adds a note about a recent restart, which may have cleared its finding before anybody
  * saw it.
  */
-void haproxy_care_add_note(const struct haproxy_care *care, json_t *notes);
+void haproxy_watchdog_add_note(const struct haproxy_watchdog *watchdog, json_t *notes);
 
 #endif
