@@ -59,6 +59,7 @@ main(int argc, char **argv)
 	if (options.end_with_parent)
 		privileges_exit_with_parent();
 	options.config.is_resident = input == INPUT_LISTENER;
+	options.config.is_command = input == INPUT_OTHER;
 	config = config_create(&options.config);
 	if (input != INPUT_OTHER)
 		status = server_run(config, fd, input == INPUT_LISTENER);

@@ -12,6 +12,7 @@
 
 #include "base/listener.h"
 #include "clustercontrol/timing.h"
+#include "http/headers.h"
 #include "role/probe.h"
 #include "fake_cmon.h"
 #include "own_network.h"
@@ -611,4 +612,30 @@ TEST(stopping_aborts_a_round)
 	probe_stop(probe);
 	own.hangs = true;
 	ck_assert(!probe_round(probe, clock_now() + 60000, &verdict));
+}
+
+/* Both peers run CMON 2.6. Their former port is closed, or another program has it. */
+TEST_EACH(a_command_finds_peers_at_the_moved_port, 2)
+{
+	struct fake_cmon check, moved;
+
+	fake_cmon_open(&moved, "CmonControllerFollower");
+	fake_cmon_start(&moved);
+	fake_cmon_open(&check, "");
+	check.is_check = true;
+	check.delay = PEER_PATIENCE_MS * 3 / 5;
+	fake_cmon_reply(&check, "HTTP/1.1 200 OK\r\n" HEADER_MOVED ": 1\r\n\r\n");
+	fake_cmon_start(&check);
+	config->cluster.check_port = check.port;
+	config->cluster.rpc_port = moved.port + 1;
+	config->is_command = true;
+	FOR_EACH_OF (other, others)
+		if (_i)
+			fake_cmon_reply(other, "no reply");
+		else
+			fake_cmon_stop(other);
+	run_round_for(PATIENCE);
+	expect(ROLE_LEADER, REASON_LEADER);
+	fake_cmon_stop(&check);
+	fake_cmon_stop(&moved);
 }
