@@ -2,10 +2,12 @@
 
 #include "apply/transaction.h"
 #include "clustercontrol/web_ui.h"
+#include "listening.h"
 #include "plan/applied.h"
 #include "plan/plan.h"
 #include "rooted.h"
 #include "stand_in.h"
+#include "tls_server.h"
 
 #define YAML   "root" CCMGR_FILE
 #define FORMER "root" CCMGR_FORMER_FILE
@@ -70,6 +72,24 @@ TEST(follows_and_returns)
 	scratch_expect(YAML, OWN);
 	scratch_expect(NOTE, NULL);
 	scratch_expect(FORMER, NULL);
+}
+
+/* CMON was last seen at the port of 2.6, and may also reply at the URL's own port. */
+TEST_EACH(returns_to_another_port_only_if_the_former_one_is_closed, 2)
+{
+	int port = tls_server_start(false);
+	AUTO_FREE char *former = format_string(WITH_URL("127.0.0.1:%d"), port);
+	bool is_closed = _i;
+
+	if (is_closed)
+		listening_stop();
+	scratch_put(YAML, former, 0644);
+	follow(true);
+	scratch_expect(YAML, LEADERS);
+	scratch_put("root" STATE_DIRECTORY "/controller-moved", "", 0644);
+	ck_assert_int_eq(ccmgr_restore(&rooted_machine), 0);
+	scratch_expect(YAML, is_closed ? WITH_URL("127.0.0.1:9500") : former);
+	listening_stop();
 }
 
 /* The registration is also noted without follow, which the note then omits. */

@@ -17,7 +17,9 @@
 #include "fake_cmon.h"
 #include "own_network.h"
 #include "probed.h"
+#include "scratch.h"
 #include "skip.h"
+#include "stand_in.h"
 #include "unit.h"
 
 #define SHORT_MS 200 /* where it is known to run out */
@@ -69,6 +71,7 @@ static const struct {
 
 TEST_CASE(alone)
 {
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(tcase, begin_alone, end_probe);
 }
 
@@ -237,6 +240,65 @@ TEST(first_verdict_knows_a_moved_controller)
 	expect(ROLE_FOLLOWER, REASON_FOLLOWER);
 	ck_assert(verdict.has_moved);
 	ck_assert_uint_eq(verdict.endpoint, 1);
+	fake_cmon_stop(&moved);
+}
+
+/* Runs rounds until the controller has replied at that port. */
+static void
+await_port(bool has_moved)
+{
+	for (int i = 0; verdict.has_moved != has_moved || verdict.reply_ms < 0; i++) {
+		ck_assert_msg(i < 10, "the check stays at the other port");
+		run_next_round();
+	}
+}
+
+/* A firewall that was written for CMON 2.4 allows only rpc_port. */
+TEST(rpc_port_is_preferred_when_it_opens_again)
+{
+	struct fake_cmon moved;
+	int port = own.port;
+
+	add_moved(&moved);
+	fake_cmon_start(&moved);
+	fake_cmon_stop(&own);
+	await_port(true);
+	own.listener = fake_cmon_listen("127.0.0.1", &port);
+	own.stop = false;
+	fake_cmon_reply_status(&own, "CmonControllerLeader");
+	fake_cmon_start(&own);
+	await_port(false);
+	expect(ROLE_LEADER, REASON_LEADER);
+	fake_cmon_stop(&moved);
+}
+
+/*
+ * Another program has the moved port, from the start or after CMON 2.6 has stopped. A
+ * verdict that needs a list would make s9s send its password to that program.
+ */
+TEST_EACH(s9s_is_not_sent_to_another_program_at_the_moved_port, 2)
+{
+	struct fake_cmon moved;
+
+	stand_in_begin();
+	stand_in_program("s9s", "exit 1");
+	config->root = scratch;
+	config->root_lists = true;
+	config->cluster.source = SOURCE_AUTO;
+	add_moved(&moved);
+	fake_cmon_start(&moved);
+	fake_cmon_stop(&own);
+	if (_i) {
+		fake_cmon_reply_json(&moved, "{\"request_status\": \"Ok\"}");
+		await_port(true);
+		ck_assert(verdict.needs_list);
+	}
+	fake_cmon_reply_json(&moved, "{}");
+	for (int i = 0; i < 3; i++) {
+		run_next_round();
+		ck_assert(!verdict.needs_list);
+	}
+	ck_assert_int_gt(moved.pings, _i);
 	fake_cmon_stop(&moved);
 }
 
