@@ -38,11 +38,12 @@ int readiness_service(const struct machine *machine, const struct plan *plan,
     enum service service, pid_t before, int milliseconds);
 
 /*
- * Waits, at most for `milliseconds`, until every virtual IP accepts a connection, and
- * reports if one does not: no reason to roll back, since the other nodes may not have
- * been applied yet.
+ * Waits, at most for `milliseconds`, until every virtual IP accepts a connection from
+ * the node's address `own`, and reports if one does not: no reason to roll back, since
+ * the other nodes may not have been applied yet.
  */
-void readiness_vips(const struct prefix_list *vips, int port, int milliseconds);
+void readiness_vips(const struct address *own, const struct prefix_list *vips, int port,
+    int milliseconds);
 
 /*
  * Waits, at most for `milliseconds`, until this node's check reports that its web UI

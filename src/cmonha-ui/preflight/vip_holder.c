@@ -20,9 +20,11 @@ is_on_link(const struct host_facts *facts, const struct address *address)
 }
 
 static bool
-has_check(const struct cluster *cluster, const struct address *address)
+has_check(const struct cluster *cluster, const struct host_facts *facts,
+    const struct address *address)
 {
-	return network_accepts(address, cluster->check_port, QUERY_MS);
+	return network_accepts_from(cluster_source(cluster, facts->addresses, address),
+	    address, cluster->check_port, QUERY_MS);
 }
 
 /*
@@ -32,14 +34,14 @@ has_check(const struct cluster *cluster, const struct address *address)
  */
 static bool
 may_be_replaced(const struct cluster *cluster, const struct cluster *applied,
-    const struct node *self, const struct address *vip)
+    const struct host_facts *facts, const struct address *vip)
 {
 	bool is_in_use = !applied->node_count || cluster_has_vip(applied, vip);
 
-	if (!is_in_use || !has_check(cluster, vip))
+	if (!is_in_use || !has_check(cluster, facts, vip))
 		return false;
 	FOR_EACH_NODE (node, cluster)
-		if (node != self && has_check(cluster, &node->address))
+		if (node != facts->self && has_check(cluster, facts, &node->address))
 			return true;
 	return false;
 }
@@ -90,7 +92,7 @@ vip_holder_check(const struct cluster *cluster, const struct cluster *applied,
 					   memcmp(list[n].mac, mac, MAC_LENGTH) == 0);
 		if (!list[i].answered || peer)
 			continue;
-		if (may_be_replaced(cluster, applied, facts->self, &list[i].address)) {
+		if (may_be_replaced(cluster, applied, facts, &list[i].address)) {
 			/* Otherwise it may just as well be a peer. */
 			if (certain)
 				problem_warning(problems, place,

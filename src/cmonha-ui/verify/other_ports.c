@@ -25,12 +25,12 @@ find_loopback_remedy(const struct verification *verification)
 static void
 try_rpc_address(struct verification *verification, const struct address *vip)
 {
-	struct endpoint at = {.address = *vip,
-	    .port = verification->facts->has_nft ? verification->cluster->rpc_port
-						 : RPC_ADDRESS_PORT,
-	    .tls = true};
+	struct endpoint at = verify_endpoint(verification->cluster, vip,
+	    verification->facts->has_nft ? verification->cluster->rpc_port
+					 : RPC_ADDRESS_PORT);
 	struct transfer request = {0};
 
+	at.tls = true;
 	rpc_prepare(&request, &at, RPC_PING, REPLY_MS);
 	transfer_perform(&request);
 	if (rpc_result(&request).is_from_cmon)
@@ -52,7 +52,7 @@ static void
 try_connection(struct verification *verification, const char *what,
     const struct address *address, int port)
 {
-	struct endpoint at = {.address = *address, .port = port};
+	struct endpoint at = verify_endpoint(verification->cluster, address, port);
 	struct transfer request = {0};
 
 	curl_easy_setopt(transfer_prepare(&request, &at, "/", VERIFY_MS, 0),

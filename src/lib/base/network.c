@@ -226,7 +226,15 @@ network_connect(const struct address *address, int port, clock_ms_t deadline)
 bool
 network_accepts(const struct address *address, int port, int milliseconds)
 {
-	AUTO_CLOSE int fd = network_connect(address, port, clock_now() + milliseconds);
+	return network_accepts_from(NULL, address, port, milliseconds);
+}
+
+bool
+network_accepts_from(const struct address *source, const struct address *address,
+    int port, int milliseconds)
+{
+	AUTO_CLOSE int fd = await_connection(
+	    network_begin_connect(source, address, port), clock_now() + milliseconds);
 
 	return fd >= 0;
 }

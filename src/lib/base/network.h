@@ -78,6 +78,10 @@ int network_connect(const struct address *address, int port, clock_ms_t deadline
 /* Whether that succeeds within so long; if not, errno says why. */
 bool network_accepts(const struct address *address, int port, int milliseconds);
 
+/* The same from this host's address `source`; NULL lets the kernel choose one. */
+bool network_accepts_from(const struct address *source, const struct address *address,
+    int port, int milliseconds);
+
 /*
  * Begins to connect, from this host's address `source` (NULL: any): a TCP socket,
  * close-on-exec and non-blocking, that polls as writable when it is connected or
