@@ -202,3 +202,16 @@ make_certificate() {
 		node_exec cc1 cat /etc/cmonha-ui/certificate.pem | node_exec "$node" sh -c 'umask 077; cat >/etc/cmonha-ui/certificate.pem'
 	done
 }
+
+# name_in_firewall NODE: the files of the site's firewalls use names that the package defines.
+name_in_firewall() {
+	node_exec "$1" sh -ec 'mkdir -p /etc/firewalld/zones
+		echo "<zone><service name=\"cmonha-ui-admins\"/></zone>" >/etc/firewalld/zones/site.xml
+		echo "table inet site { chain in { tcp dport cmonhachk accept; }; }" >/etc/nftables.site'
+}
+# has_kept_names NODE: after a removal these names are still defined. The node then loses them and the rules.
+has_kept_names() {
+	exits 0 "$1" sh -ec 'nft --check -f /etc/nftables.site; cd /etc/firewalld
+		rm services/cmonha-ui-admins.xml zones/site.xml /etc/nftables.site; sed -i /^cmonhachk/d /etc/services
+		rmdir --ignore-fail-on-non-empty services zones /etc/firewalld'
+}

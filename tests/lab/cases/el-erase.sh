@@ -62,8 +62,10 @@ is_locked() { ! node_exec cc3 flock --nonblock /var/lib/cmonha-ui/lock true; }
 erased_everywhere() {
 	local node
 	for node in cc1 cc2; do
+		name_in_firewall "$node"
 		node_exec "$node" sh -c "$(example_in conf/man/cmonha-ui.7.md Uninstall 1 | grep ^dnf) -y" >"$LAB_RUN/erase.log" 2>&1 ||
 			wrong "$node: $(tail -n 15 "$LAB_RUN/erase.log")"
+		has_kept_names "$node"
 		is_gone "$node"
 		exits 0 "$node" sh -c "$(example_in conf/man/cmonha-ui.7.md Uninstall 2)"
 		exits 1 "$node" test -e /etc/cmonha-ui -o -e /var/lib/cmonha-ui
@@ -73,4 +75,4 @@ erased_everywhere() {
 t_run "erased with HAProxy and keepalived: only the cluster file, the passwords and the history are left" erased
 t_run "installed again with the kept cluster file: it serves" installed_again
 t_run "erased while another instance holds the lock: the services are stopped" erased_while_locked
-t_run "erased on the other nodes" erased_everywhere
+t_run "erased on the other nodes: the names that firewall rules use are kept" erased_everywhere

@@ -28,7 +28,9 @@ package_removed_and_back() {
 	local node passwords
 	exits 0 cc3 sh -ec 'cmonha-ui drain --force --reason before-the-removal; cmonha-ui undrain'
 	passwords=$(node_exec cc1 cat /etc/cmonha-ui/stats.passwords)
+	name_in_firewall cc1
 	for node in "${NODES[@]}"; do exits 0 "$node" env DEBIAN_FRONTEND=noninteractive apt-get remove -y -q cmonha-ui; done
+	has_kept_names cc1
 	firewall_loads cc1
 	for node in "${NODES[@]}"; do exits 0 "$node" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q cmonha-ui; done
 	wait_until 30 prints before-the-removal cc1 cmonha-ui history || wrong "the history is lost"
@@ -53,5 +55,5 @@ purged() {
 }
 
 t_run "remove, and apply again" removed_and_back
-t_run "apt remove keeps the history and the passwords for the next installation" package_removed_and_back
+t_run "apt remove keeps the history, the passwords, and the names that firewall rules use" package_removed_and_back
 for node in "${NODES[@]}"; do t_run "purge on $node: every file as before" purged "$node"; done
