@@ -2,10 +2,8 @@
 
 #include "cluster/finding.h"
 #include "firewall/flows.h"
+#include "firewall/own_address.h"
 #include "firewall/site_rules.h"
-
-/* No user comes from these bridges of Docker, Podman, libvirt and LXD. */
-#define BRIDGES "docker br- podman cni virbr lxdbr"
 
 struct search {
 	const struct cluster *cluster;
@@ -27,31 +25,14 @@ find_firewall(const struct ruleset *ruleset)
 	return NULL;
 }
 
-static bool
-only_trusts_bridge(const struct site_rule *rule, const char *users_interface)
-{
-	const char *interface = rule->interfaces.text;
-
-	if (rule->ports.text || !interface || rule->interfaces.is_negated ||
-	    streq(interface, users_interface))
-		return false;
-	FOR_EACH_WORD (name, BRIDGES, " ")
-		if (starts_with(interface, name))
-			return true;
-	return false;
-}
-
 /* Where ufw or firewalld admits by default, it has a rule for that too. */
 static void
 try_rule(const struct site_rule *rule, void *context)
 {
 	struct search *search = context;
-	enum named_hosts sources = site_rule_sources(rule, search->cluster);
 	bool names_entrance = false;
 
-	if (((sources == HOSTS_NODES || sources == HOSTS_NEAR_NODES) &&
-		!rule->sources.is_negated) ||
-	    only_trusts_bridge(rule, search->interface) ||
+	if (!site_rule_may_concern_users(rule, search->cluster, search->interface) ||
 	    !site_rule_holds_for_users(rule, search->cluster, search->self))
 		return;
 	FOR_EACH_IN (port, &search->entrances)
@@ -97,4 +78,5 @@ closed_find(const struct cluster *cluster, const struct node *self,
 		    "add the users' rule that \"cmonha-ui apply --cluster --dry-run\" prints, or see \"Firewall\" in cmonha-ui-network(7)",
 		    "%s does not let users in on the ports %s", firewall,
 		    text_string(&ports));
+	own_address_find(&ruleset, cluster, self, &flows, findings);
 }

@@ -10,7 +10,10 @@
 
 #include "plan/plan.h"
 
-/* Adds the problem "closed", or the note "untried" if the listing is cut short. */
+/*
+ * Adds the problem "closed" and those of own_address.h, or the note "untried" if the
+ * listing is cut short.
+ */
 void closed_find(const struct cluster *cluster, const struct node *self,
     const struct host_facts *facts, json_t *findings);
 

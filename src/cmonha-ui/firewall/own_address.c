@@ -1,0 +1,224 @@
+#include "firewall/own_address.h"
+
+#include "cluster/finding.h"
+#include "firewall/site_rules.h"
+
+/* Each comparison reads the whole ruleset again, which may have thousands of bans. */
+#define COMPARISONS_MAX 32
+
+/* The search at one port of one virtual IP. */
+struct search {
+	const struct ruleset *ruleset;
+	const struct cluster *cluster;
+	const struct address *node, *vip;
+	const char *interface; /* that of the users */
+	int port;
+	bool is_first_port; /* a rule for all ports is examined only once */
+	int comparisons;
+	json_t *findings;
+};
+
+/* What the rules at the virtual IP do, compared with one that covers only the node. */
+struct comparison {
+	const struct search *search;
+	const struct site_rule *rule;
+	bool is_closed;        /* hosts that no rule accepts are blocked */
+	bool opens_port;       /* a rule accepts users and names the port */
+	bool accepts_anybody;  /* a rule accepts users, perhaps on all ports */
+	bool accepts_hosts;    /* a rule accepts the hosts of `rule` */
+	bool may_accept_hosts; /* that is unknown, because of a named set */
+	bool has_counterpart;  /* the site has a rule for these hosts there */
+};
+
+/* In a chain that ends with a drop, a return for certain hosts lets them in. */
+static bool
+accepts(const struct site_rule *rule)
+{
+	return !rule->is_in_prerouting &&
+	       (rule->action == RULE_ACCEPTS ||
+		   (rule->action == RULE_RETURNS && rule->ports.text &&
+		       (rule->sources.text || rule->destinations.text)));
+}
+
+/* A rate limit or a check of TCP flags drops packets, but keeps no host out. */
+static bool
+blocks(const struct site_rule *rule)
+{
+	return rule->action == RULE_REFUSES &&
+	       (rule->sources.text || !rule->has_other_condition);
+}
+
+/* Returns false for a rule for all hosts, or for all but some. */
+static bool
+selects_hosts(const struct site_rule *rule)
+{
+	return rule->sources.text && !rule->sources.is_negated;
+}
+
+static bool
+selects_by_set(const struct site_rule *rule, const struct cluster *cluster)
+{
+	return selects_hosts(rule) && site_rule_sources(rule, cluster) == HOSTS_UNNAMED;
+}
+
+/* Hosts arrive at the users' interface, unless `narrow` names another one. */
+static bool
+includes_interface(const struct search *search, const struct site_rule *wide,
+    const struct site_rule *narrow)
+{
+	const struct operand *all = &wide->interfaces, *some = &narrow->interfaces;
+
+	return !all->text || all->is_negated || streq(all->text, search->interface) ||
+	       (some->text && streq(all->text, some->text));
+}
+
+/* Returns whether `wide` applies to every host to which `narrow` applies. */
+static bool
+includes(const struct search *search, const struct site_rule *wide,
+    const struct site_rule *narrow)
+{
+	return includes_interface(search, wide, narrow) &&
+	       site_rule_includes_sources(wide, narrow);
+}
+
+static bool
+has_same_hosts(
+    const struct search *search, const struct site_rule *a, const struct site_rule *b)
+{
+	return includes(search, a, b) && includes(search, b, a);
+}
+
+static void
+compare_blocking(struct comparison *comparison, const struct site_rule *other)
+{
+	const struct site_rule *rule = comparison->rule;
+	bool is_default =
+	    !other->sources.text && !other->ports.text && !other->destinations.text;
+
+	comparison->is_closed |= !selects_hosts(other);
+	/* The last rule of an allow-list is no counterpart of a ban. */
+	if (selects_hosts(rule))
+		comparison->has_counterpart |=
+		    selects_hosts(other) && includes(comparison->search, other, rule);
+	else
+		comparison->has_counterpart |= !selects_hosts(other) && !is_default;
+}
+
+static void
+compare_accepting(struct comparison *comparison, const struct site_rule *other)
+{
+	const struct search *search = comparison->search;
+	const struct site_rule *rule = comparison->rule;
+
+	/* Such a rule is for broadcasts or the like. */
+	if (other->has_other_condition && !other->ports.text && !other->sources.text)
+		return;
+	comparison->accepts_anybody = true;
+	comparison->opens_port |= other->ports.text != NULL;
+	comparison->accepts_hosts |= includes(search, other, rule);
+	comparison->may_accept_hosts |=
+	    selects_hosts(rule) &&
+	    (other->sources.is_negated || selects_by_set(rule, search->cluster) ||
+		selects_by_set(other, search->cluster));
+	/* The site makes these hosts use the virtual IP. */
+	comparison->has_counterpart |=
+	    !site_rule_holds_at(other, search->node) &&
+	    (selects_hosts(rule) ? has_same_hosts(search, rule, other)
+				 : !selects_hosts(other));
+}
+
+static void
+compare(const struct site_rule *other, void *context)
+{
+	struct comparison *comparison = context;
+	const struct search *search = comparison->search;
+
+	if (!site_rule_holds_at(other, search->vip) ||
+	    (other->ports.text && !site_rule_names_port(other, search->port)) ||
+	    !site_rule_may_concern_users(other, search->cluster, search->interface))
+		return;
+	if (blocks(other) && includes_interface(search, other, comparison->rule))
+		compare_blocking(comparison, other);
+	else if (accepts(other))
+		compare_accepting(comparison, other);
+}
+
+/* A rule for all ports may be for ssh or a backup, so any other user outweighs it. */
+static bool
+locks_out(const struct comparison *found)
+{
+	return found->is_closed && !found->accepts_hosts &&
+	       !(found->rule->ports.text ? found->opens_port : found->accepts_anybody);
+}
+
+static bool
+lets_in(const struct comparison *found)
+{
+	return !found->has_counterpart &&
+	       (!found->is_closed || found->accepts_hosts || found->may_accept_hosts);
+}
+
+/* A named set of ports may lack the web UI's. */
+static bool
+certainly_covers_port(const struct site_rule *rule, const struct search *search)
+{
+	if (!rule->ports.text)
+		return search->is_first_port;
+	return *rule->ports.text != '@' &&
+	       flow_list_has(rule->ports.text, search->port) != rule->ports.is_negated;
+}
+
+static void
+examine(const struct site_rule *rule, void *context)
+{
+	struct search *search = context;
+	struct comparison comparison = {.search = search, .rule = rule};
+	const char *kind = blocks(rule) ? "exposed" : "closed";
+	const char *node, *vip;
+
+	if (!(accepts(rule) || blocks(rule)) || site_rule_holds_at(rule, search->vip) ||
+	    !site_rule_holds_at(rule, search->node) ||
+	    !certainly_covers_port(rule, search) ||
+	    !site_rule_may_concern_users(rule, search->cluster, search->interface) ||
+	    findings_count(search->findings, kind) ||
+	    ++search->comparisons > COMPARISONS_MAX ||
+	    !site_rules_visit(search->ruleset, compare, &comparison))
+		return;
+	node = ADDRESS_TEXT(search->node);
+	vip = ADDRESS_TEXT(search->vip);
+	if (blocks(rule) && lets_in(&comparison))
+		finding_add(search->findings, kind,
+		    FORMAT(
+			"repeat the blocking rule with the destination %s, ahead of the accepting ones; if these hosts are meant to use the virtual IP, add a rule that accepts them at that address",
+			vip),
+		    "the firewall blocks hosts from port %d of %s, but not from that of the virtual IP %s",
+		    search->port, node, vip);
+	else if (accepts(rule) && locks_out(&comparison))
+		finding_add(search->findings, kind,
+		    FORMAT(
+			"repeat the users' rule with the destination %s, or see \"Firewall\" in cmonha-ui-network(7)",
+			vip),
+		    "the firewall lets users in on port %d of %s, but not on that of the virtual IP %s",
+		    search->port, node, vip);
+}
+
+void
+own_address_find(const struct ruleset *ruleset, const struct cluster *cluster,
+    const struct node *self, const struct flows *flows, json_t *findings)
+{
+	FOR_EACH_IN (vip, &cluster->vips) {
+		/* The node's address of the other family is not in the cluster file. */
+		if (vip->address.family != self->address.family)
+			continue;
+		FOR_EACH_IN (port, &flows->web_ui_ports)
+			site_rules_visit(ruleset, examine,
+			    &(struct search){.ruleset = ruleset,
+				.cluster = cluster,
+				.node = &self->address,
+				.vip = &vip->address,
+				.interface = flows->interface,
+				.port = *port,
+				.is_first_port = port == flows->web_ui_ports.at,
+				.findings = findings});
+	}
+}

@@ -1,0 +1,27 @@
+/*
+ * Finds rules for the web UI's port that name the node's own address as their
+ * destination, and so do not apply at the virtual IP. Sites have such rules from the
+ * time before the virtual IP existed.
+ *
+ * Such a rule is reported only if it makes a difference:
+ *
+ *  - An accepting rule is reported if the virtual IP is closed, and no rule opens its
+ *    port to a user. A host that is trusted on all ports, such as a backup server, is
+ *    not taken for a user. If some rule does open the port, the site may mean to keep
+ *    the nodes' own web UIs for its administrators.
+ *  - A blocking rule is reported if its hosts can get in at the virtual IP, and the
+ * site has no rule for them there.
+ *
+ * As in closed.h, the order of the rules is ignored, and in doubt there is no warning.
+ */
+#ifndef CMONHA_FIREWALL_OWN_ADDRESS_H
+#define CMONHA_FIREWALL_OWN_ADDRESS_H
+
+#include "firewall/flows.h"
+#include "firewall/ruleset.h"
+
+/* Adds the problems "closed" and "exposed", unless `findings` already has that kind. */
+void own_address_find(const struct ruleset *ruleset, const struct cluster *cluster,
+    const struct node *self, const struct flows *flows, json_t *findings);
+
+#endif
