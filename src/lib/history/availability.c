@@ -39,6 +39,7 @@ time_range_known_until(const struct time_range *range)
 	    MIN(range->unknown_since, range->until), time_range_known_since(range));
 }
 
+/* This sums up intervals, as far as they lie between `since` and `until`. */
 struct tally {
 	int64_t since, until;
 	json_int_t count, total, longest;
@@ -56,6 +57,7 @@ count_span(struct tally *tally, int64_t begin, int64_t end)
 	tally->longest = MAX(tally->longest, length);
 }
 
+/* Sums up the intervals in the analysis's array `name`, within the known range. */
 static struct tally
 count_spans(const struct time_range *range, const char *name)
 {
@@ -106,7 +108,7 @@ availability_make(const struct time_range *range)
 	    member(range->analysis, "balanced"));
 }
 
-/* Rounds down, so that only a period without any outage has 100 %. */
+/* The percentage is rounded down, so that only a range without outages has 100 %. */
 void
 availability_add_percent(struct text *text, const json_t *availability)
 {
@@ -123,6 +125,7 @@ availability_add_percent(struct text *text, const json_t *availability)
 		    text, "%.*f %%", digits, (double)(long)(percent * scale) / scale);
 }
 
+/* Appends `before`, and then the duration in the field `name`, rounded to seconds. */
 static void
 add_length(
     struct text *text, const char *before, const json_t *object, const char *name)
@@ -171,6 +174,10 @@ availability_add_gaps(struct text *text, const json_t *availability)
 		    json_string_value(day));
 }
 
+/*
+ * Adds the outage that has lasted from `since` to a list of incidents. The analysis
+ * lacks it, because an outage gets its event only when it ends.
+ */
 static void
 add_ongoing(json_t *list, const struct time_range *range, int64_t since)
 {

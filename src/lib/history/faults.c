@@ -1,7 +1,10 @@
 #include "history/faults.h"
 
+/* The words for each reason of a check. Any other reason reads "not usable". */
 static const struct wording {
-	const char *reason, *part, *state; /* `part` is NULL if nothing is at fault */
+	/* `part` is NULL if the reason is no fault of this node. */
+	const char *reason, *part, *state;
+	/* A controller with this reason takes no part in an election. */
 	bool cannot_vote;
 } wordings[] = {
     {"", NULL, NULL, false},

@@ -1,31 +1,58 @@
-/* Events that belong together, and the words for them. The module is pure. */
+/*
+ * Puts an incident into words. An incident is a group of related events, which
+ * analysis.h has found. The result is one line of the command `history` and of the
+ * cluster page, for example:
+ *
+ *   cc1 (leader, virtual IP) was lost; leader cc1 -> cc2; virtual IP cc1 -> cc2;
+ *   fully recovered after 4 min 43 s
+ *
+ * The module does no I/O. Nodes are identified by their slots (names.h).
+ */
 #ifndef CMONHA_HISTORY_INCIDENT_H
 #define CMONHA_HISTORY_INCIDENT_H
 
 #include "history/timeline.h"
 
 /*
- * The leadership or the virtual IP moves between two nodes. `to` is NOBODY if it has
- * not moved.
+ * A move of the leadership or of the virtual IP from one node to another. `to` is
+ * NOBODY if there was no move.
  */
 struct move {
 	int from, to;
 };
 
-/* An incident has one outage at most. Times are those of the events. */
+/* An incident has at most one outage. Times are milliseconds since the Epoch. */
 struct incident {
 	int64_t began;
-	int64_t whole; /* when no node was down or drained any more; 0: not yet */
-	const struct event *outage;  /* NULL: users did not wait */
-	const struct event *cause;   /* NULL: the outage's own causes are all we know */
-	int subject;                 /* the node that the cause happened to */
-	bool was_leader, was_holder; /* that node's roles before the incident */
+	/*
+	 * The cluster has fully recovered at this time: no node was down or drained any
+	 * more. It is 0 until then.
+	 */
+	int64_t whole;
+	/* This is NULL if no outage was measured. */
+	const struct event *outage;
+	/* This is NULL if no event explains the outage. */
+	const struct event *cause;
+	/* The cause has happened to this node. */
+	int subject;
+	/* Before the incident, `subject` was the leader, or had the virtual IP. */
+	bool was_leader, was_holder;
+	/* A drain, an apply or the removal of a node accounts for the incident. */
 	bool is_planned;
-	bool is_ongoing;    /* the outage lasts beyond the end of the timeline */
-	bool is_unmeasured; /* an outage could have gone unseen */
+	/* The outage lasts beyond the end of the timeline. */
+	bool is_ongoing;
+	/* The measurement has a gap here, so an outage could have gone unseen. */
+	bool is_unmeasured;
+	/* These are the moves of the leadership and of the virtual IP. */
 	struct move leader, holder;
-	node_set lost, down_before;
-	/* Their users have waited for the load balancer, which no node measures. */
+	/* These nodes were lost during the incident. */
+	node_set lost;
+	/* These nodes were already down when the incident began. */
+	node_set down_before;
+	/*
+	 * These proxies have stopped taking users without a drain. Their users have
+	 * waited until the load balancer noticed, which no node can measure.
+	 */
 	node_set lost_proxies;
 };
 

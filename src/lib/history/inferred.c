@@ -4,7 +4,7 @@
 
 #include "base/member.h"
 
-/* A time in which, or a moment at which, a node knew users to be served. */
+/* The node `observer` knew that users were served from `since` to `until`. */
 struct service {
 	int64_t since, until;
 	int observer;
@@ -20,8 +20,10 @@ by_begin(const void *a, const void *b)
 }
 
 /*
- * A node that was cut off, or went down first, does not know that the others went on
- * serving. A new node knows no length at all; without earlier service it has none.
+ * Shortens each inferred outage to the time since another node last knew users to be
+ * served, and drops it if too little is left. A node that was cut off, or went down
+ * first, does not know that the others went on serving. A new node records an outage
+ * without a length, which is dropped unless users were served before.
  */
 static void
 correct_outages(struct timeline *timeline)
@@ -60,6 +62,7 @@ correct_outages(struct timeline *timeline)
 	timeline_sweep(timeline);
 }
 
+/* Unites outages that overlap, since each node has recorded its own. */
 static void
 unite_outages(struct timeline *timeline)
 {
@@ -83,6 +86,7 @@ unite_outages(struct timeline *timeline)
 	timeline_sweep(timeline);
 }
 
+/* Returns whether a watcher that did not measure has recorded the event. */
 static bool
 is_of_old_watcher(const struct event *event)
 {
@@ -90,8 +94,10 @@ is_of_old_watcher(const struct event *event)
 }
 
 /*
- * The commands' log of version 0.7.0 may reach further back than the watcher's. And
- * the time between an installation and its first leader was no service.
+ * Returns from when on the old records count, or 0 if there are none. Only the
+ * watcher's events are used, because the commands' log of version 0.7.0 may reach
+ * further back. The time from an installation until there was a leader and a holder of
+ * the virtual IP is left out, since users were not served yet.
  */
 static int64_t
 find_known_since(const struct timeline *timeline)
@@ -117,7 +123,10 @@ find_known_since(const struct timeline *timeline)
 	return first ? first->time : 0;
 }
 
-/* An old watcher's event covers the time until the next record of a later version. */
+/*
+ * Adds SPAN_INFERRED_SERVICE for the time in which an old version was running: from an
+ * event of an old watcher until the next record of a later version.
+ */
 static void
 add_covered_time(struct timeline *timeline)
 {

@@ -3,7 +3,8 @@
 #include "history/inferred.h"
 
 /*
- * Watchers ask once a second, each at its own moment, and their clocks differ a little.
+ * Two nodes record the same change within this time. Their watchers ask once a second,
+ * each at its own moment, and their clocks differ a little.
  */
 #define SAME_MS 5000
 /*
@@ -64,6 +65,7 @@ assign_slots(struct timeline *timeline)
 	timeline->spans = kept;
 }
 
+/* Returns whether the sorted timeline has the same record at an earlier position. */
 static bool
 is_copy(const struct timeline *timeline, const struct event *event)
 {
@@ -75,7 +77,7 @@ is_copy(const struct timeline *timeline, const struct event *event)
 	return false;
 }
 
-/* Several nodes or files may have the same record, of which one is kept. */
+/* Keeps one copy of each event that has come from several nodes or files. */
 static void
 drop_copies(struct timeline *timeline)
 {
@@ -86,7 +88,9 @@ drop_copies(struct timeline *timeline)
 }
 
 /*
- * Events are dated by their observer's own clock, and its spans say how wrong that was.
+ * Converts the times of events to the cluster's clock. An event is dated by its
+ * observer's own clock, and that observer's spans say how far off the clock was.
+ * Outages are left alone.
  */
 static void
 correct_clocks(struct timeline *timeline)
@@ -111,8 +115,8 @@ correct_clocks(struct timeline *timeline)
 }
 
 /*
- * Records in each start event since when its node was down, in case no other node saw
- * that.
+ * Notes in each start event since when its node was down. If all nodes were down, no
+ * other node has recorded that.
  */
 static void
 date_boots(struct timeline *timeline)
@@ -130,6 +134,7 @@ date_boots(struct timeline *timeline)
 	}
 }
 
+/* Adds an event for each phase in which users were not served, if it has ended. */
 static void
 add_outages(struct timeline *timeline)
 {
@@ -164,6 +169,7 @@ find_same(const struct timeline *timeline, struct event *event)
 	return found;
 }
 
+/* Unites the records that several nodes have made of one change into the first. */
 static void
 unite_witnesses(struct timeline *timeline)
 {
@@ -175,7 +181,10 @@ unite_witnesses(struct timeline *timeline)
 
 		if (same)
 			same->seen_by |= event->seen_by;
-		/* A node that starts, or comes back, learns who has led all along. */
+		/*
+		 * A node that starts or comes back records who the leader is. If that
+		 * leader has not changed, the record is dropped.
+		 */
 		if (same || (is_leader && leader && leader->node == event->node))
 			event->seen_by = 0;
 		else if (is_leader)

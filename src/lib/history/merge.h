@@ -1,13 +1,27 @@
-/* Makes one history of the records of all nodes. The module is pure. */
+/*
+ * Makes one history of the records of all nodes.
+ *
+ * Sorting the records by time is not enough. Every node keeps copies of the other
+ * nodes' records, so one record arrives several times. Several nodes record the same
+ * change, each at its own moment. And a node dates its events by its own clock, which
+ * may be wrong, so an effect could come before its cause.
+ *
+ * For example, cc1 fails at 10:00:00. cc2 records the loss at 10:00:01. The clock of
+ * cc3 is a minute ahead, so cc3 records it at 10:01:02. The spans of cc3 contain that
+ * offset (span.h), by which the merge moves its event to 10:00:02. The two events are
+ * now within 5 s of each other, and become one event at 10:00:01, seen by cc2 and cc3.
+ *
+ * The module does no I/O.
+ */
 #ifndef CMONHA_HISTORY_MERGE_H
 #define CMONHA_HISTORY_MERGE_H
 
 #include "history/timeline.h"
 
 /*
- * Call this once, after the last record was added. It corrects the times of events by
- * the offsets of the nodes' clocks and sorts them. What several nodes have seen becomes
- * one event. It finds the phases, and adds an event for each outage that has ended.
+ * Drops the copies, corrects the times, and unites what several nodes have seen. It
+ * also finds the phases (phases.h), and adds an event for each outage that has ended.
+ * Call it once, after the last record was added.
  */
 void merge_timeline(struct timeline *timeline);
 

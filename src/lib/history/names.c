@@ -53,8 +53,9 @@ by_first(const void *left, const void *right)
 }
 
 /*
- * The name that has been gone longest gives way, and does so half-way between the two,
- * because a time may yet be corrected and an incident begins before its records.
+ * Gives `name` the slot of the name that has been gone longest. The slot changes hands
+ * half-way between their records. That leaves room on both sides, because a record's
+ * time may yet be corrected, and an incident begins before its records.
  */
 static void
 claim_slot(struct name *name, struct name *const holders[static SLOTS])

@@ -1,7 +1,17 @@
 /*
- * The names of the nodes in a timeline. Months of records may have any number of them,
- * whereas sets of nodes have a bit for each. So a name gets a slot only for the time of
- * its records, and passes it on to a later name. The module is pure.
+ * Maps the names of the nodes in a timeline to small numbers, called "slots".
+ *
+ * The analysis keeps sets of nodes as 64 bits, which is enough for any one cluster
+ * file. But months of records may contain more than 64 names, for example where each
+ * replaced cloud instance gets a new one. So a name cannot keep a bit for ever. Once
+ * all slots are in use, a new name takes over the slot of the name that has been gone
+ * longest.
+ *
+ * For example, cc65 is the 65th name, and its first record is of 20 March. Of all other
+ * names cc1 has been gone longest, since 10 March. The slot of cc1 then stands for cc1
+ * until 15 March, and for cc65 afterwards. This is why a lookup needs a time.
+ *
+ * The module does no I/O.
  */
 #ifndef CMONHA_HISTORY_NAMES_H
 #define CMONHA_HISTORY_NAMES_H
@@ -12,44 +22,54 @@
 #define SLOTS  OBSERVERS_MAX
 #define NOBODY (-1)
 
-/* A bit for each slot. */
+/* A set of nodes has one bit for each slot. */
 typedef uint64_t node_set;
 #define NODE_BIT(node) (UINT64_C(1) << (node))
 
 struct name {
 	char *text;
-	int64_t first, last; /* the times of its records */
+	/* These are the times of the first and the last record with this name. */
+	int64_t first, last;
 	int slot;
-	int64_t since, until; /* when it has the slot */
+	/* The slot stands for this name between these times. */
+	int64_t since, until;
 };
 
-/* The structure starts zeroed. */
+/* The table of all names. It starts zeroed. */
 struct names {
 	struct name *at;
 	size_t count;
-	json_t *indexes; /* the place of each text in `at` */
-	int slots;       /* how many are in use */
+	/* This JSON object maps each name to its index in `at`. */
+	json_t *indexes;
+	/* This many slots are in use. */
+	int slots;
 };
 
 void names_free(struct names *names);
 
-/* Notes a record of that time. Returns the name's index, or NOBODY for NULL. */
+/*
+ * Notes that a record of that time contains the name `text`. Returns the name's index,
+ * or NOBODY if `text` is NULL.
+ */
 int names_note(struct names *names, const char *text, int64_t time);
 
-/* Gives out the slots. Call this once, after the last record. */
+/* Gives each name a slot. Call this once, after the last names_note(). */
 void names_assign(struct names *names);
 
 /*
- * Returns the slot of the name with that index. Returns NOBODY for NOBODY, and if the
- * name has lost its slot by that time, which needs more nodes at once than a cluster
- * has.
+ * Returns the slot of the name with that index. Returns NOBODY if the index is NOBODY,
+ * or if the name has lost its slot by that time. The latter happens only if the records
+ * have more nodes at once than a cluster can have.
  */
 int names_find_slot(const struct names *names, int index, int64_t time);
 
-/* Returns the name that has this slot at that time. */
+/* Returns the name for which the slot stands at that time, or "". */
 const char *names_find(const struct names *names, int slot, int64_t time);
 
-/* These make a new array, and append a list, in alphabetical order. */
+/*
+ * These functions give the names of a set in alphabetical order: the first as a new
+ * JSON array, and the second as a text such as "cc1, cc3".
+ */
 json_t *names_list(const struct names *names, node_set set, int64_t time);
 void
 names_add(struct text *text, const struct names *names, node_set set, int64_t time);

@@ -3,11 +3,12 @@
 #include "history/event_words.h"
 
 /*
- * The nodes date the same change a little differently, which must not split an outage.
+ * The nodes date the same change a little differently. So service that is shorter than
+ * this does not split an outage in two.
  */
 #define SERVICE_SHORTEST_MS 500
 
-/* At an edge a span begins (+1) or ends (-1). */
+/* An edge is the moment at which a span begins (`step` is 1) or ends (-1). */
 struct edge {
 	int64_t time;
 	const struct span *span;
@@ -26,8 +27,11 @@ struct cover {
 		int count;
 		const struct span *latest;
 	} spans[SPAN_RESULTS][OBSERVERS_MAX];
-	int observers[SPAN_RESULTS]; /* several copies of a span count once */
+	/* This many nodes have each result. Several copies of a span count once. */
+	int observers[SPAN_RESULTS];
+	/* This is the size of the cluster, by the latest span that has recorded it. */
 	int nodes;
+	/* A request has passed at some earlier time, so the cluster is installed. */
 	bool was_served;
 };
 
@@ -39,6 +43,7 @@ by_time(const void *left, const void *right)
 	return (a->time > b->time) - (a->time < b->time);
 }
 
+/* Moves the sweep past one edge. */
 static void
 cross(struct cover *cover, const struct edge *edge)
 {
@@ -56,8 +61,9 @@ cross(struct cover *cover, const struct edge *edge)
 }
 
 /*
- * To a node that is cut off all others look faulty, so of the reasons for one moment
- * the shortest counts.
+ * Adds to a phase the observers, causes and reason of the covering spans with that
+ * result. To a node that is cut off all others look faulty, so of several reasons the
+ * shortest is kept.
  */
 static void
 add_evidence(const struct cover *cover, enum span_result result, struct phase *phase)
@@ -75,6 +81,10 @@ add_evidence(const struct cover *cover, enum span_result result, struct phase *p
 		}
 }
 
+/*
+ * Explains an outage by the nodes whose requests have failed. Only if there are none
+ * does it use the nodes that were cut off or down.
+ */
 static void
 explain_outage(const struct cover *cover, struct phase *phase)
 {
@@ -87,6 +97,7 @@ explain_outage(const struct cover *cover, struct phase *phase)
 	add_evidence(cover, SPAN_DOWN, phase);
 }
 
+/* Returns whether any node was measuring at the present moment of the sweep. */
 static bool
 is_measured(const struct cover *cover)
 {
@@ -96,7 +107,10 @@ is_measured(const struct cover *cover)
 	return false;
 }
 
-/* Events count only where the measurements leave the question open. */
+/*
+ * Sets the level of the time between two edges. The spans that stand for events
+ * (inferred.h) count only where the measurements leave the level open.
+ */
 static void
 judge(struct cover *cover, struct phase *phase)
 {
@@ -139,8 +153,9 @@ append(struct phases *phases, struct phase phase)
 }
 
 /*
- * The nodes measure in turns, so they contradict each other for a moment at both ends
- * of an outage. There the pass counts.
+ * Turns each disputed phase into a served or an unknown one. The nodes measure in
+ * turns, so they contradict each other for a moment at both ends of an outage. Such a
+ * short dispute counts as served.
  */
 static void
 settle_disputes(struct phases *phases)
@@ -157,7 +172,7 @@ settle_disputes(struct phases *phases)
 	*phases = kept;
 }
 
-/* Gives each phase of that level that is too short to its predecessor. */
+/* Merges each phase of `level` that is shorter than `shortest` into its predecessor. */
 static void
 drop_short(struct phases *phases, enum service_level level, int64_t shortest)
 {
@@ -194,7 +209,10 @@ phases_find(const struct spans *spans)
 		if (phase.begin >= phase.end)
 			continue;
 		judge(&cover, &phase);
-		/* Downtime outweighs what is seen briefly as nodes stop or start. */
+		/*
+		 * Downtime competes with the reasons, so that a fault that is seen
+		 * briefly while nodes stop or start does not explain it.
+		 */
 		if (phase.reason || phase.causes & OUTAGE_DOWN)
 			phase.reason_ms = phase.end - phase.begin;
 		append(&phases, phase);

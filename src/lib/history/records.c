@@ -11,12 +11,16 @@
 
 #define NAME_FORMAT "%Y-%m-%d"
 #define LINE_LIMIT  2048
-/* The check parses a page while its other clients wait. */
+/*
+ * A page takes further days only up to this size, because the health check parses it
+ * while its other clients wait.
+ */
 #define PAGE_BYTES (256 << 10)
 
 static const struct {
 	const char *route, *member, *directory;
-	const char *spare; /* a file in memory, used while the disk is full */
+	/* This file is in memory, and takes the records while the disk is full. */
+	const char *spare;
 	size_t limit;
 } layouts[RECORD_TYPES] = {
     [RECORD_EVENT] = {"/history", "events", RECORDS_DIRECTORY,
@@ -30,7 +34,7 @@ struct day {
 	size_t bytes;
 };
 
-/* The days are sorted with the oldest first. */
+/* The days for which the archive has a file, the oldest first. */
 struct days {
 	struct day *at;
 	size_t count;
@@ -42,7 +46,9 @@ days_free(struct days *days)
 	free(days->at);
 }
 
-/* The caller frees the path. */
+/*
+ * Returns the path of the file for the day that starts at `begin`. The caller frees it.
+ */
 static char *
 day_path(const char *root, enum record_type type, int64_t begin)
 {
@@ -81,7 +87,7 @@ list_days(const char *root, enum record_type type)
 	return days;
 }
 
-/* A day needs only one overflow. */
+/* All overflow events of one day count as the same record, since one is enough. */
 bool
 records_remember(json_t *known, const json_t *event)
 {
@@ -109,7 +115,8 @@ add_to_array(json_t *event, void *events)
 }
 
 /*
- * Returns up to which size a day takes this record. What flaps most is dropped first.
+ * Returns the size up to which a day's file takes this record. The kinds of event that
+ * flap most get the least room, so that they are dropped first.
  */
 static size_t
 find_room(enum record_type type, const json_t *record)
@@ -125,15 +132,17 @@ find_room(enum record_type type, const json_t *record)
 	return (size_t)RECORDS_DAY_LIMIT / 8 * 7;
 }
 
-/* These records are to be added to one day. */
+/* A batch has the records that are to be added to one day. */
 struct batch {
 	enum record_type type;
 	const json_t *records;
-	const json_t *dropped; /* the first record for which there was no room */
+	/* This is the first record for which there was no room, or NULL. */
+	const json_t *dropped;
 };
 
 /*
- * Appends the records that are not known as lines, while they fit behind `used` bytes.
+ * Appends a line for each record of the batch that is not in the set `known`, if it
+ * fits into a file that already has `used` bytes.
  */
 static void
 add_new_lines(struct text *lines, struct batch *batch, json_t *known, size_t used)
@@ -154,6 +163,10 @@ add_new_lines(struct text *lines, struct batch *batch, json_t *known, size_t use
 	}
 }
 
+/*
+ * Writes the batch's new records to their day's file, or else to the spare file.
+ * Returns whether any was written.
+ */
 static bool
 add_to_day(const char *root, struct batch *batch)
 {
@@ -180,8 +193,9 @@ add_to_day(const char *root, struct batch *batch)
 }
 
 /*
- * An event reports the overflow, and a span keeps the remaining spans from being
- * misread.
+ * Records that a day has dropped records. An event tells the administrator. If spans
+ * were dropped, a SPAN_OVERFLOW also covers the rest of the day, because the remaining
+ * spans alone could show an outage that a dropped one would have refuted.
  */
 static bool
 note_overflow(const char *root, const struct batch *batch)
@@ -201,6 +215,7 @@ note_overflow(const char *root, const struct batch *batch)
 	return add_to_day(root, &(struct batch){RECORD_EVENT, events, NULL}) || is_new;
 }
 
+/* Deletes the oldest days of a type, until the rest is within its limit. */
 static void
 prune(const char *root, enum record_type type)
 {
@@ -271,7 +286,7 @@ records_add_own(const char *root, int64_t since)
 	return has_news;
 }
 
-/* Scans what may have yet to reach the archive. */
+/* Scans the records that may not have reached the archive yet. */
 static void
 scan_recent(const char *root, enum record_type type, const struct event_scan *scan)
 {
@@ -343,7 +358,10 @@ records_read_page(const char *root, enum record_type type, int64_t since)
 	return page;
 }
 
-/* Each node gets the records in another order, which must not matter. */
+/*
+ * Returns a checksum of a file that does not depend on the order of its lines, because
+ * each node receives the records in another order.
+ */
 static uint64_t
 sum_lines(const char *path)
 {

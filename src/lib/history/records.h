@@ -1,12 +1,22 @@
 /*
- * The archive: the events and the measured spans of all nodes, as this node keeps them.
- * Each type has a file for each day in UTC, in the format of host/event_log.h. Every
- * node copies what the others have (measurement/replication.h), so no record is lost
- * with its node.
+ * The archive: the events and the measured spans (span.h) of all nodes, as this node
+ * stores them. Each of these two types of record has a file for each day in UTC, in the
+ * format of host/event_log.h. Every node copies what the others have
+ * (measurement/replication.h), so that no record is lost with its node.
  *
- * A day has a limit of its own, so that a night of flapping cannot push out the months
- * before it. The oldest days go when all are too large, and never by the clock, which
- * may be wrong.
+ * The archive must be bounded, but rotating one log is not enough: one night of a
+ * flapping network would push out the months before it. So there are two limits.
+ *
+ *  - One day may use 512 KiB for events, and as much for spans. A day that fills up
+ *    first stops taking the losses and returns of nodes, and stops taking outages and
+ *    commands last.
+ *  - A node keeps 16 MiB of events and 8 MiB of spans, and then deletes the oldest
+ *    days. Nothing is deleted for its age, because the clock may be wrong.
+ *
+ * For example, the link of cc3 flaps all night, and by 03:00 the events of that day
+ * take 384 KiB. Further losses and returns of cc3 are dropped, and one "overflow" event
+ * says that the day is incomplete. A change of the leader at 08:00 is still stored,
+ * because such events may fill 448 KiB, and so is a drain at 09:00.
  */
 #ifndef CMONHA_HISTORY_RECORDS_H
 #define CMONHA_HISTORY_RECORDS_H
@@ -17,37 +27,40 @@
 #define DAY_MS INT64_C(86400000)
 
 /*
- * Ten nodes that each record 100 events a day need 15 MB for 90 days. Spans get half as
- * much.
+ * This limits the bytes of all events, and half of it those of all spans. Ten nodes
+ * that each record 100 events a day need 15 MB for 90 days.
  */
 #define RECORDS_LIMIT     (16 << 20)
 #define RECORDS_DAY_LIMIT (512 << 10)
 /* A reader requests at most this many pages, twice as many as a full archive has. */
 #define RECORDS_PAGES_MAX 256
 
-/* Each type has its own files and its own limit. */
+/* Each type of record has its own files and its own limit. */
 enum record_type { RECORD_EVENT, RECORD_SPAN, RECORD_TYPES };
 
 /*
- * Keeps those records of the array that the machine below `root` lacks. Returns whether
- * there were any. While the disk is full, those of today and yesterday are kept in
- * memory.
+ * Stores those records of the array that the archive below `root` lacks, and returns
+ * whether there were any. While the disk is full, the records of today and yesterday go
+ * to a spare file in memory.
  */
 bool records_add(const char *root, enum record_type type, const json_t *events);
 
 /*
- * Does the same with the machine's own logs from that time on, and with what is in
- * memory.
+ * Copies into the archive the events of this machine's own logs from `since` on, and
+ * the records in the spare files. Returns whether any record was new.
  */
 bool records_add_own(const char *root, int64_t since);
 
-/* Reads the archive and what has yet to reach it. A record may come more than once. */
+/*
+ * Adds all records to the timeline: those of the archive, and those that have yet to
+ * reach it. A record may be added more than once.
+ */
 void records_read_all(const char *root, struct timeline *timeline);
 
 /*
- * Returns {events or spans, next_ms} for json_decref(): each record from that time on
- * once, for one or more whole days, and below 1 MiB in all. `next_ms` is where the rest
- * begins, if there is one.
+ * Returns one page of records, as {events or spans, next_ms} for json_decref(). A page
+ * has each record from `since` on once, for one or more whole days, and is smaller than
+ * 1 MiB. If there are further days, `next_ms` is where the next page begins.
  */
 json_t *records_read_page(const char *root, enum record_type type, int64_t since);
 
@@ -58,19 +71,24 @@ json_t *records_read_page(const char *root, enum record_type type, int64_t since
 json_t *records_list_days(const char *root, enum record_type type);
 
 /*
- * Returns {events or spans, days} for json_decref(): what may have yet to reach the
- * archive, and the list of days. A check serves it for a page's path with this suffix.
+ * Returns {events or spans, days} for json_decref(). It has the records that may not be
+ * in the archive yet, and the result of records_list_days(), by which a reader skips
+ * the days that it already has. The health check serves this when a page's path has
+ * RECORDS_INDEX_SUFFIX.
  */
 json_t *records_read_index(const char *root, enum record_type type);
 #define RECORDS_INDEX_SUFFIX "&days"
 
-/* Adds the record to a set, which is an object, and returns whether it is new. */
+/* Adds the record to the set `known`, a JSON object. Returns whether it is new. */
 bool records_remember(json_t *known, const json_t *event);
 
-/* Returns the path at which a check serves that page. The caller frees it. */
+/*
+ * Returns the URL path at which a health check serves the page that begins at `since`.
+ * The caller frees the path.
+ */
 char *records_page_path(enum record_type type, int64_t since);
 
-/* Returns the array of a page, or NULL if it has none. */
+/* Returns the array of records in a page, or NULL if the page has none. */
 json_t *records_of_page(const json_t *page, enum record_type type);
 
 #endif

@@ -93,7 +93,7 @@ span_from_json(const json_t *record)
 	return span;
 }
 
-/* This is no majority vote, which would take nodes that are barred for an outage. */
+/* span.h lists the rules, and says why they are no majority vote. */
 enum service_level
 span_judge(const int counts[static SPAN_RESULTS], int nodes)
 {
@@ -106,11 +106,14 @@ span_judge(const int counts[static SPAN_RESULTS], int nodes)
 		return USERS_SERVED;
 	if (counts[SPAN_PASSED_LOCALLY])
 		return objections ? USERS_DISPUTED : USERS_SERVED;
-	/* The node that is cut off may be the one whose web UI has answered. */
+	/*
+	 * If a node is cut off, it may be the very node whose web UI has answered, and
+	 * that web UI then has no data.
+	 */
 	if (counts[SPAN_ANSWERED])
 		return objections || counts[SPAN_ISOLATED] ? USERS_DISPUTED
 							   : USERS_SERVED;
-	/* The span that would refute a failure may be among those that were dropped. */
+	/* The archive may have dropped the very span that would refute a failure. */
 	if (counts[SPAN_OVERFLOW])
 		return USERS_UNKNOWN;
 	if (failures || objections > 1 ||

@@ -14,13 +14,18 @@ timeline_state_name(enum timeline_state state)
 	return names[state];
 }
 
+/* Returns whether the name had its slot at the time of the event. */
 static bool
 is_during(const struct name *name, const struct event *event)
 {
 	return name->since <= event->time && event->time < name->until;
 }
 
-/* A proxy may have taken users since before the oldest record that is kept. */
+/*
+ * Returns whether a proxy behind a load balancer took no users when its records begin.
+ * That holds if the records begin with its start, or with a virtual IP. Otherwise it
+ * has taken users since before the oldest record that is kept.
+ */
 static bool
 begins_out(const struct timeline *timeline, const struct name *name)
 {
@@ -39,7 +44,10 @@ begins_out(const struct timeline *timeline, const struct name *name)
 	return false;
 }
 
-/* The state of the former name passes to the new one. A removed node has none. */
+/*
+ * Moves a node's states from the slot `former` to the slot in `heir`, as for a rename.
+ * With an empty `heir` it only clears them, as for a removal.
+ */
 static void
 pass_on(struct state_timeline *states, int former, node_set heir)
 {
@@ -51,6 +59,7 @@ pass_on(struct state_timeline *states, int former, node_set heir)
 			**set = (**set & ~NODE_BIT(former)) | heir;
 }
 
+/* Clears all that is known of a slot, before another name gets it. */
 static void
 forget(struct state_timeline *states, int slot)
 {
@@ -68,6 +77,7 @@ forget(struct state_timeline *states, int slot)
 	states->holder = states->holder == slot ? NOBODY : states->holder;
 }
 
+/* Sets up the state of a name that has just got its slot. */
 static void
 assign_slot(struct state_timeline *states, const struct name *name)
 {
@@ -121,6 +131,7 @@ state_timeline_begin(struct state_timeline *states, const struct timeline *timel
 	state_timeline_assign_slots(states, INT64_MIN);
 }
 
+/* Opens or closes the node's interval of one state, as `is_on` requires. */
 static void
 set_state(const struct state_timeline *states, struct timeline_node *node,
     enum timeline_state state, bool is_on, int64_t time)
@@ -138,7 +149,7 @@ set_state(const struct state_timeline *states, struct timeline_node *node,
 	*open = 0;
 }
 
-/* Opens and closes the spans of a node by the present state. */
+/* Opens and closes the intervals of the node `at` to match the current state. */
 static void
 update_intervals(struct state_timeline *states, int at, int64_t time)
 {
@@ -191,7 +202,10 @@ is_outvoted(const struct timeline *timeline, const struct event *loss)
 	return !witnesses;
 }
 
-/* Returns the nodes that were measuring at `time`, which never decreases. */
+/*
+ * Returns the nodes that were measuring at `time`, and were not cut off. `time` must
+ * not decrease from one call to the next.
+ */
 static node_set
 find_running(struct state_timeline *states, int64_t time)
 {
@@ -212,7 +226,10 @@ find_running(struct state_timeline *states, int64_t time)
 	return running;
 }
 
-/* Returns whether a third node has had the time to report this loss, and has not. */
+/*
+ * Returns whether a third node was running long enough to report this loss too, and has
+ * not done so.
+ */
 static bool
 is_still_seen(struct state_timeline *states, const struct event *loss)
 {
@@ -221,6 +238,7 @@ is_still_seen(struct state_timeline *states, const struct event *loss)
 		   NODE_BIT(loss->node));
 }
 
+/* Marks a node as down if its loss is believed. Returns whether that is new. */
 static bool
 follow_loss(struct state_timeline *states, const struct event *event)
 {
@@ -246,6 +264,7 @@ follow_return(struct state_timeline *states, int at)
 	states->nodes[at].believed_lost_by = 0;
 }
 
+/* Handles the start of a node's watcher, which shows that the node is up. */
 static void
 follow_start(struct state_timeline *states, const struct event *event)
 {
@@ -260,7 +279,8 @@ follow_start(struct state_timeline *states, const struct event *event)
 	follow_return(states, at);
 	states->holding &= ~NODE_BIT(at);
 	/*
-	 * The restarted node will not report the return of the nodes that it had lost.
+	 * The restarted node has forgotten which nodes it had lost, and will never
+	 * report their return. So its earlier reports are withdrawn.
 	 */
 	for (int i = 0; i < states->timeline->names.slots; i++) {
 		states->nodes[i].reported_lost_by &= ~NODE_BIT(at);
@@ -271,6 +291,10 @@ follow_start(struct state_timeline *states, const struct event *event)
 	}
 }
 
+/*
+ * Records a new leader, or the lack of one. Returns false if nothing changes, or if
+ * only nodes that are cut off from the leader report that there is none.
+ */
 static bool
 follow_leader(struct state_timeline *states, const struct event *event)
 {
@@ -290,8 +314,9 @@ follow_leader(struct state_timeline *states, const struct event *event)
 }
 
 /*
- * An address that a node takes while it counts as down is ignored until the node is
- * back, and counts then if the node still has it.
+ * Records that a node has taken or released the virtual IP, and returns whether that
+ * concerns the holder. A node that takes the address while it counts as down may be cut
+ * off. It counts as active only once it is back, if it still has the address.
  */
 static bool
 follow_address(struct state_timeline *states, const struct event *event)
@@ -314,6 +339,7 @@ follow_address(struct state_timeline *states, const struct event *event)
 	return true;
 }
 
+/* Passes the states of a node's former name on to its new name. */
 static bool
 follow_rename(struct state_timeline *states, const struct event *event)
 {
@@ -330,6 +356,7 @@ follow_rename(struct state_timeline *states, const struct event *event)
 	return true;
 }
 
+/* Applies the event, and returns the result of state_timeline_replay(). */
 static bool
 change_state(struct state_timeline *states, const struct event *event)
 {
@@ -370,8 +397,10 @@ change_state(struct state_timeline *states, const struct event *event)
 		states->drained &= ~NODE_BIT(event->node);
 		break;
 	case EVENT_APPLY:
-		/* Earlier versions did not record that a node has left the cluster
-		 * file. */
+		/*
+		 * Earlier versions did not record the removal of a node. So at an
+		 * apply, a node that is down and no longer listed counts as removed.
+		 */
 		states->drained &= states->listed | ~states->down;
 		states->holding &= states->listed | ~states->down;
 		states->down &= states->listed;
@@ -387,7 +416,10 @@ state_timeline_replay(struct state_timeline *states, const struct event *event)
 {
 	bool is_news = change_state(states, event);
 
-	/* A first apply is dated before the check that it starts. */
+	/*
+	 * The events of commands do not show that a node is installed, because the
+	 * first apply is dated before it has started the node's health check.
+	 */
 	if (event->kind < EVENT_DRAIN)
 		states->installed |= NODE_BIT(event->observer);
 	if (event->node != NOBODY && event->kind != EVENT_NODE_LOST &&

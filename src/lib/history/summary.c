@@ -13,8 +13,8 @@ summary_write(
 	int64_t now = timeline->now, length = period_find("month")->length;
 
 	/*
-	 * After weeks of flapping the summary covers less time, and the rest counts as
-	 * unknown.
+	 * After weeks of flapping, the analysis of a month may exceed FILE_LIMIT. The
+	 * covered time is then halved until it fits, and the rest counts as unknown.
 	 */
 	for (bool is_cut = false; length; length /= 2, is_cut = true) {
 		json_auto_t *analysis = analysis_make(
@@ -58,8 +58,9 @@ summary_find_service(const char *root)
 	json_int_t since = member_integer(analysis, "served_since_ms");
 
 	/*
-	 * The summary remembers more than the running service, but follows a moment
-	 * later.
+	 * The summary reaches back beyond the start of the service, so its time is
+	 * preferred. But it lags a moment behind, and while it still shows the previous
+	 * state, the time of the running service is used.
 	 */
 	if (level == USERS_NOT_SERVED)
 		since = unserved;

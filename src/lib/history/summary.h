@@ -1,7 +1,9 @@
 /*
- * The history service leaves this summary in memory for the check, whose pages and
- * metrics then need not read months of events. It has the analysis of the last month,
- * and whether users are served now.
+ * Passes the analysis of the last month (analysis.h) from the history service to the
+ * health check, in a file below /run. The check serves the cluster page and the
+ * metrics, and must answer HAProxy at the same time, so it cannot read and analyze
+ * months of records itself. Together with live.h, the summary also tells whether users
+ * are served now, and since when.
  */
 #ifndef CMONHA_HISTORY_SUMMARY_H
 #define CMONHA_HISTORY_SUMMARY_H
@@ -13,12 +15,13 @@
 
 #define SUMMARY_FILE HISTORY_RUNTIME_DIRECTORY "/summary.json"
 
-/* The page lists this many incidents. */
+/* The summary has this many incidents, which is as many as the page lists. */
 #define SUMMARY_INCIDENTS 15
 
 /*
- * Writes the summary of a merged timeline on the machine below `root`. Returns the
- * wall-clock time at which it must be rewritten even without an event, or 0.
+ * Analyzes a merged timeline, and writes the summary of the machine below `root`.
+ * Returns the time at which the summary must be written again even without new records,
+ * because a drain expires then. Returns 0 if there is no such time.
  */
 int64_t summary_write(
     const char *root, const struct cluster *cluster, const struct timeline *timeline);
@@ -31,18 +34,22 @@ int64_t summary_write(
 const json_t *summary_read(const char *root);
 
 /*
- * Returns {served, since_ms, measuring, url} for json_decref(). The first two are null
- * if this node does not know them.
+ * Returns {served, since_ms, measuring, disputed, url} for json_decref(), which says
+ * whether users are served now. `served` and `since_ms` are null if this node does not
+ * know them.
  */
 json_t *summary_find_service(const char *root);
 
 /*
- * Returns a time range of the summary that ends now. It is valid for as long as the
- * result of summary_read().
+ * Returns the time range from the summary's oldest record until now. It is valid for as
+ * long as the result of summary_read().
  */
 struct time_range summary_time_range(const char *root);
 
-/* Returns a new array of the availability of each period, with its name in `period`. */
+/*
+ * Returns a new array with the result of availability_make() for each of `periods`.
+ * Each also has the period's name in `period`, and its known time in `recorded_ms`.
+ */
 json_t *summary_list_periods(const char *root);
 
 #endif
