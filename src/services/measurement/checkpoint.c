@@ -8,11 +8,11 @@
 #include "host/event_log.h"
 
 /*
- * The current span. The file's modification time is the span's end, so extending the
- * span writes no data.
+ * This file has the current span. Its modification time is the span's end, so extending
+ * the span writes no data.
  */
 #define SPAN_FILE RECORDS_DIRECTORY "/current"
-/* A marker that the unit deletes whenever the process ends, except at a shutdown. */
+/* The unit deletes this marker whenever the process ends, except at a shutdown. */
 #define RUNNING_FILE RECORDS_DIRECTORY "/running"
 
 bool
@@ -32,7 +32,7 @@ checkpoint_recover(void)
 	if (!span.result || stat(SPAN_FILE, &status) < 0)
 		return NULL;
 	end = clock_milliseconds(status.st_mtim);
-	/* A copy of the file may have any time. */
+	/* A file that was copied or restored may have any modification time. */
 	if (end > span.end && end <= span.begin + 2 * SPAN_LONGEST_MS)
 		span.end = end;
 	return span_to_json(&span, member_string(saved, "observer"));

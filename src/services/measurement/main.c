@@ -1,7 +1,20 @@
 /*
  * cmonha-ui-hist, the history service: measures whether users are served, and keeps the
- * archive. It runs without privileges, and nothing that serves users or moves the
- * virtual IP reads its results. The kernel would truncate a longer process name.
+ * archive. history/timeline.h shows its place in the history as a whole. The service
+ * runs on every node, without privileges. Nothing that serves users or moves the
+ * virtual IP reads its results. Its name is short because the kernel keeps only 15
+ * characters of a process name.
+ *
+ * The main thread repeats these steps:
+ *
+ *  1. It sends a request through the virtual IP, and asks the health check of every
+ *     node for a report (requests.h). pace.h keeps those requests below a connection
+ *     limit.
+ *  2. It turns the results into spans of time (samples.h), and dates them by the clock
+ *     that the nodes agree on (cluster_clock.h).
+ *  3. It publishes the present state (history/live.h), and passes the ended spans to
+ *     the thread that stores them (archive_thread.h).
+ *  4. It waits for its next turn (turns.h).
  */
 #include <poll.h>
 #include <signal.h>
@@ -23,34 +36,43 @@
 #include "measurement/turns.h"
 #include "plan/default_ports.h"
 
+/* This many ended spans stay in LIVE_FILE, in case the archive lacks them. */
 #define RECENT_SPANS 8
 /*
- * The time for which the reports wait for the request, whose response shows which web
- * UI has answered.
+ * The reports of a sample wait this long for its request, because the response shows
+ * which web UI has answered.
  */
 #define GRACE_MS 300
 
+/* This is how often the service looks whether the host has its node's address yet. */
 #define ADDRESS_POLL_MS 500
 
 static struct measurement {
 	struct applied *applied;
+	/* This node has the position `self` among the `count` nodes of the file. */
 	size_t self, count;
 	struct requests requests;
 	struct samples samples;
-	struct sample *asking; /* the sample that waits for its reports */
+	/* This sample waits for the nodes' reports. It is NULL if none does. */
+	struct sample *asking;
+	/* The latest sample was begun at this time. */
 	clock_ms_t sampled;
 	struct cluster_clock clock;
+	/* These are the latest reports. This node's has its own current span. */
 	struct node_report reports[NODES_MAX];
+	/* This array has the records of the latest ended spans. */
 	json_t *recent;
 	/*
-	 * When this machine's downtime began, by the cluster's clock; 0 once its span
-	 * is recorded.
+	 * This machine went down at this time, by the cluster's clock. It is 0 once
+	 * that downtime is recorded as a span, or if there was none.
 	 */
 	int64_t down_since;
+	/* This says whether users are served now, and since when that is so. */
 	enum service_level level;
 	int64_t level_since;
 } measurement;
 
+/* Passes the record of an ended span to the archive, and takes ownership of it. */
 static void
 keep_record(json_t *record)
 {
@@ -60,6 +82,7 @@ keep_record(json_t *record)
 		json_array_remove(measurement.recent, 0);
 }
 
+/* Stores a dated span in the name of the node `observer`, unless the span is empty. */
 static void
 keep(struct span span, size_t observer)
 {
@@ -79,6 +102,10 @@ date(struct span span)
 	return span;
 }
 
+/*
+ * Stores this node's ended spans. After a boot it first stores the downtime, which ends
+ * where the first measured span begins.
+ */
 static void
 keep_ended_spans(void)
 {
@@ -99,9 +126,9 @@ keep_ended_spans(void)
 }
 
 /*
- * Adjusts the cluster's clock, and ends the current span if the clock changes, since a
- * span has one base and one offset. While the base is only a guess, the span moves with
- * it instead.
+ * Adjusts the cluster's clock. A span has only one base and one offset, so the current
+ * span ends if either changes. While the base is only this node's guess, the span moves
+ * with the base instead.
  */
 static void
 adjust_clock(void)
@@ -120,8 +147,9 @@ adjust_clock(void)
 }
 
 /*
- * Takes over the nodes' reports. A node may miss one query. After the second, its last
- * span is stored here, since that node may never come back.
+ * Processes the nodes' reports for the sample that has waited for them. A node that
+ * misses one query keeps its span. After the second miss, this node stores that span,
+ * because the silent node may never come back to do so.
  */
 static void
 read_reports(void)
@@ -145,6 +173,10 @@ read_reports(void)
 	measurement.asking = NULL;
 }
 
+/*
+ * Decides by the current spans of all nodes whether users are served now. An outage or
+ * a dispute counts only once it has lasted for OUTAGE_SHORTEST_MS.
+ */
 static void
 judge_service(void)
 {
@@ -167,6 +199,7 @@ judge_service(void)
 	measurement.level_since = since;
 }
 
+/* Passes the present state to the archive thread, and writes it to LIVE_FILE. */
 static void
 publish(void)
 {
@@ -217,8 +250,9 @@ leave_cluster_file(void)
 
 /*
  * Reads the applied files again if they have changed. Files that do not agree on this
- * node's name, as in the middle of an apply, are ignored. So are the first files until
- * this host has their node's address.
+ * node's name, as in the middle of an apply, are ignored. After its start, the service
+ * also waits until this host has the node's address, so that a clone records nothing in
+ * the name of its original.
  */
 static void
 follow_cluster_file(void)
@@ -248,6 +282,7 @@ follow_cluster_file(void)
 	measurement.samples.web_ui = measurement.self;
 }
 
+/* Returns when the next sample is due, by clock_now(). */
 static clock_ms_t
 find_next_turn(void)
 {
@@ -302,8 +337,9 @@ run_turn(void)
 }
 
 /*
- * Continues from the state of the previous process. After a mere restart that includes
- * the cluster's time, from which this node's own clock may differ.
+ * Continues from the state of the previous process. After a mere restart of the
+ * service, LIVE_FILE still has that state, including the cluster's time. After a boot
+ * only the checkpoint is left (checkpoint.h).
  */
 static void
 resume(void)
@@ -326,8 +362,9 @@ resume(void)
 }
 
 /*
- * The process exits when its program was replaced, or when the host loses the node's
- * address, which ends the replication too. The next process waits for the address.
+ * The process exits when its program was replaced. It also exits when the host loses
+ * the node's address, which ends the replication too. systemd then starts another
+ * process, which waits for the address.
  */
 int
 main(int argc, char **argv)

@@ -1,13 +1,13 @@
 #include "measurement/pace.h"
 
 /*
- * The interval between new connections under a limit. "ufw limit" admits five
- * connections in 30 s, and the watcher's probes take four.
+ * Under a limit, new connections are this far apart. "ufw limit" allows five
+ * connections in 30 s, and the watcher's probes need four of them.
  */
 #define CONNECTION_MS 35000
 
 /*
- * The number of refusals that suggests a limit, and the longest gap between them. Lost
+ * This many refusals suggest a limit, if they are no more than GAP_MS apart. Lost
  * packets and restarts cause fewer refusals, or leave longer gaps.
  */
 #define REFUSALS 10
@@ -16,8 +16,8 @@
 #define HOUR_MS INT64_C(3600000)
 
 /*
- * Returns the holder's position from 1, or 0 unless exactly one node has the virtual
- * IP.
+ * Returns the position of the node that has the virtual IP, counted from 1. Returns 0
+ * if no node has it, or several.
  */
 static size_t
 find_holder(const struct node_report *reports, size_t count)
@@ -33,8 +33,8 @@ find_holder(const struct node_report *reports, size_t count)
 }
 
 /*
- * Returns whether span_judge() can do without a node that cannot connect: the holder
- * reports a defect, or the requests of a node without the virtual IP pass.
+ * Returns whether span_judge() can do without a node that cannot connect. That is so if
+ * the holder reports a defect, or if the requests of a node other than the holder pass.
  */
 static bool
 is_dispensable(const struct node_report *reports, size_t count)

@@ -1,17 +1,29 @@
 /*
- * Keeps the measurement below a per-source connection limit. A request normally has a
- * new connection, because an open one would still work with a broken listening socket
- * or a closed firewall. But those connections all go to the holder of the virtual IP,
- * so a limit would make it look worse than the other proxies.
+ * Keeps the measurement below a firewall's limit on connections from one source, such
+ * as that of "ufw limit".
+ *
+ * Each request of the measurement normally has a new connection, which makes 20 a
+ * minute from each of three nodes. Always reusing one connection would stay below any
+ * limit, but an open connection still works when the listening socket is broken or the
+ * firewall is closed, so outages would go unseen. Ignoring a limit is no option either.
+ * All these connections go to the holder of the virtual IP. A limit would then also
+ * block the watchers' probes there, and make the holder look worse than the other
+ * proxies.
  *
  * So a node whose connections are refused pauses, provided that the combined result
- * does not depend on it. A port that then opens again has been repaired, or has a
- * limit. If that happens twice, the node reuses its connections. The functions are
- * pure, and times are those of clock_now().
+ * (history/span.h) does not depend on it. A port that then opens again has either been
+ * repaired, or has a limit. If that happens twice within an hour, the node assumes a
+ * limit, and reuses its connections for a day.
  *
- * Without a limit, each of three nodes makes 20 connections a minute. With a limit,
- * there are warnings for a few minutes a day, and lasting ones only if the limit blocks
- * the watcher's probes too.
+ * For example, cc1 is the holder, and from 10:00:00 its limit blocks cc3. The requests
+ * of cc2 still pass. After ten refusals, at about 10:00:10, cc3 tries only every 35 s,
+ * and records in between that it cannot connect. At about 10:00:45 it gets through and
+ * returns to its usual pace, so it is soon blocked again. When the port has reopened
+ * for the second time, cc3 keeps each connection for 35 s.
+ *
+ * With a limit there are thus warnings for a few minutes a day. They last only if the
+ * limit blocks the watchers' probes by themselves. The module does no I/O, and its
+ * times are those of clock_now().
  */
 #ifndef CMONHA_MEASUREMENT_PACE_H
 #define CMONHA_MEASUREMENT_PACE_H
@@ -22,24 +34,35 @@
 
 /* One node's recent connections to the holder. The structure starts zeroed. */
 struct pace {
-	size_t holder; /* the only holder's position, counted from 1, or 0 */
+	/* This is the holder's position from 1, or 0 unless there is exactly one. */
+	size_t holder;
+	/* The holder reported a defect when the last request was chosen. */
 	bool had_defect;
+	/* This node skips its requests, except for one every 35 s. */
 	bool pauses;
-	int refusals; /* the number of recent refusals by the holder */
-	clock_ms_t refused, closed, reopened, reuses_until;
+	/* The holder has recently refused this many connections, up to a limit. */
+	int refusals;
+	/* The last connection was refused at this time. */
+	clock_ms_t refused;
+	/* At this time a connection was last given up, or tried during a pause. */
+	clock_ms_t closed;
+	/* At this time a connection last succeeded after a series of refusals. */
+	clock_ms_t reopened;
+	/* A limit is assumed until this time, so connections are reused. */
+	clock_ms_t reuses_until;
 };
 
 enum pace_step {
-	PACE_CLOSE, /* send the request, and close its connection */
-	PACE_KEEP,  /* send the request, and keep its connection for the next */
-	PACE_SKIP,  /* send nothing, and assume that the port is still closed */
+	PACE_CLOSE, /* Send the request, and close its connection. */
+	PACE_KEEP,  /* Send the request, and keep its connection for the next. */
+	PACE_SKIP,  /* Send nothing, and assume that the port is still closed. */
 };
 
-/* Decides on the next request, by the last reports of all `count` nodes. */
+/* Decides how to send the next request, by the last reports of all `count` nodes. */
 enum pace_step pace_choose(
     struct pace *pace, const struct node_report *reports, size_t count, clock_ms_t now);
 
-/* Counts the request's refusal or success. Call this when a request has ended. */
+/* Records whether a request got a connection. Call this when the request has ended. */
 void pace_note(struct pace *pace, bool has_connected, clock_ms_t now);
 
 #endif

@@ -4,16 +4,16 @@
 
 #define STEP_MS 1000
 /*
- * The most steps between a node's turns. A pass counts until the node's next turn, and
- * that time must hide no outage that matters.
+ * A node's turns are at most this many steps apart. A pass counts until the node's next
+ * turn, and a longer time could hide an outage that matters.
  */
 #define STEPS_MAX  3
 #define LASTING_MS 10000
 
 /*
- * Returns the result by which a span sets the pace. A closed port or a defect may last
- * for days, and more requests would keep a connection limit exhausted. So after
- * LASTING_MS both count as a pass.
+ * Returns the result that a span has for the choice of the interval. A closed port or a
+ * defect may last for days, and faster requests would keep a connection limit
+ * exhausted. So after LASTING_MS both count as a pass.
  */
 static enum span_result
 find_effect(const struct span *span)
