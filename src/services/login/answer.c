@@ -7,7 +7,7 @@
 
 #define SEND_MS 5000
 
-/* Of several attributes of one name the last counts: RFC 6265, 5.3. */
+/* This is appended to a cookie's attributes, as the last one counts (RFC 6265, 5.3). */
 #define EXPIRED "; Max-Age=0"
 
 void
@@ -30,7 +30,10 @@ answer_relay(struct answer *answer, const struct call *call, const char *session
 
 	answer->status = call->transfer.status;
 	text_add(&answer->body, &call->transfer.body.text);
-	/* With the node's attributes, this cookie replaces that of a one-node login. */
+	/*
+	 * The cookie gets the attributes that the node has chosen, so that it replaces
+	 * the cookie of a login at only one node.
+	 */
 	if (sessions && own)
 		text_addf(&answer->headers, "Set-Cookie: sid=%s%s%s\r\n", sessions,
 		    strchrnul(own, ';'), *sessions ? "" : EXPIRED);

@@ -1,5 +1,7 @@
 /*
- * The response of the login service to its client.
+ * Builds and sends the HTTP response of the login service, which HAProxy passes on to
+ * the client. It is either a web UI's response with another session cookie, or an error
+ * of the service itself.
  */
 #ifndef CMONHA_LOGIN_ANSWER_H
 #define CMONHA_LOGIN_ANSWER_H
@@ -8,7 +10,7 @@
 
 struct answer {
 	long status;
-	struct text headers; /* the header lines, each with its CRLF */
+	struct text headers; /* Each of these header lines ends in CRLF. */
 	struct text body;
 };
 
@@ -19,15 +21,18 @@ struct answer {
 void answer_make(struct answer *answer, long status, const char *error);
 
 /*
- * Relays a node's response. Unless `sessions` is NULL, it becomes the value of the
- * cookie "sid"; "" deletes the cookie.
+ * Makes the answer a copy of a node's response. Unless `sessions` is NULL, it replaces
+ * the value of the cookie "sid". An empty `sessions` deletes that cookie.
  */
 void answer_relay(struct answer *answer, const struct call *call, const char *sessions);
 
-/* Deletes the cookie "sid" where no node has shown its attributes. */
+/*
+ * Adds a header that deletes the cookie "sid". It is for answers without a node's
+ * response, from which the cookie's attributes could be copied.
+ */
 void answer_drop_sessions(struct answer *answer);
 
-/* Returns false if the client has disconnected. */
+/* Sends the answer and ends the output. Returns false if the client is gone. */
 bool answer_send(const struct answer *answer, int fd);
 void answer_free(struct answer *answer);
 

@@ -7,6 +7,7 @@
 #define HEADERS_LIMIT 65536
 #define BODY_LIMIT    1048576
 
+/* libcurl calls this for each line of a response's head. */
 static size_t
 receive_header(char *bytes, size_t size, size_t count, void *context)
 {
@@ -14,7 +15,8 @@ receive_header(char *bytes, size_t size, size_t count, void *context)
 	AUTO_FREE char *line = format_string("%.*s", (int)(size * count), bytes);
 
 	line[strcspn(line, "\r\n")] = '\0';
-	if (starts_with(line, "HTTP/")) /* what came before was an interim response */
+	/* A status line discards the headers of an interim response before it. */
+	if (starts_with(line, "HTTP/"))
 		text_clear(headers);
 	else if (*line)
 		text_addf(headers, "%s\n", line);
@@ -31,6 +33,7 @@ send_header(struct call *call, const char *begin, const char *rest)
 		log_fatal(EX_OSERR, "out of memory");
 }
 
+/* Sets up a call with the client's headers, but does not start it. */
 static struct call *
 prepare(struct calls *calls, const char *node, const char *target)
 {
@@ -51,8 +54,8 @@ prepare(struct calls *calls, const char *node, const char *target)
 	curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, receive_header);
 	curl_easy_setopt(easy, CURLOPT_HEADERDATA, &call->headers);
 	/*
-	 * The web UI logs and limits logins by the client's address, which is in these
-	 * headers.
+	 * The client's headers are passed on. They contain its address, by which the
+	 * web UI logs and limits logins.
 	 */
 	FOR_EACH_WORD (line, text_string(&calls->request->headers), "\n")
 		send_header(call, line, "");
@@ -91,7 +94,8 @@ calls_repeat(struct calls *calls, const char *node)
 	AUTO(text) cookies = {0};
 
 	/*
-	 * ccmgr 2.3 makes its own session from the controller's, which is in a cookie.
+	 * The other cookies are passed on, because ccmgr 2.3 makes its own session from
+	 * that of the controller, which is in one of them.
 	 */
 	FOR_EACH_WORD (cookie, text_string(&calls->request->cookies), "; ")
 		if (!starts_with(cookie, "sid="))

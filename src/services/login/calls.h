@@ -1,7 +1,8 @@
 /*
- * Requests to the web UIs on behalf of one client, which run side by side. They go back
- * through a socket of HAProxy, which knows the nodes' addresses, ports and TLS names,
- * so the service needs no network and no configuration.
+ * Sends HTTP requests to the web UIs on behalf of one client, in parallel. Each such
+ * request is a "call". Calls go back through a Unix socket of HAProxy, which knows the
+ * nodes' addresses, ports and TLS names. So the login service needs no network and no
+ * configuration.
  */
 #ifndef CMONHA_LOGIN_CALLS_H
 #define CMONHA_LOGIN_CALLS_H
@@ -13,48 +14,57 @@
 /* This header names the node that is to get a request, or that sent a response. */
 #define NODE_HEADER "X-Cmonha-Node"
 
-/* ccmgr waits this long for its controller. Most calls are aborted much earlier. */
+/* A call may take as long as ccmgr waits for its controller. Most end much earlier. */
 #define CALL_MS 120000
 
 struct call {
-	const char *node; /* the target node; "" lets HAProxy choose */
+	/* The call goes to this node. With "", HAProxy chooses one. */
+	const char *node;
 	struct transfer transfer;
+	/* These are the request's headers. */
 	struct curl_slist *sent;
-	/* The response's headers, one per line, without the status line. */
+	/* These are the response's headers, one per line, without the status line. */
 	struct text headers;
 };
 
-/* All members except `request` must be zero at first. */
+/* A set of calls that run together. All fields except `request` start zeroed. */
 struct calls {
 	const struct login_request *request;
 	CURLM *multi;
-	/* There is one call for each node, and one to a node of HAProxy's choice. */
+	/*
+	 * There is room for a call to each node, and one to a node that HAProxy picks.
+	 */
 	struct call at[NODES_MAX + 1];
 	size_t count;
-	int running; /* how many of them libcurl last reported as unfinished */
+	/* libcurl has last reported this many calls as unfinished. */
+	int running;
 };
 
-/* Starts a GET of the path, with a session of that node or with NULL. */
+/* Starts a GET of `path` at that node. `session` is sent as the cookie, or is NULL. */
 struct call *
 calls_get(struct calls *calls, const char *node, const char *path, const char *session);
 
 /*
- * Starts a POST of the client's own request, without the sessions of its cookie "sid".
+ * Starts a POST that repeats the client's own request at that node. The cookie "sid" is
+ * left out, because a login must not continue an earlier session.
  */
 struct call *calls_repeat(struct calls *calls, const char *node);
 
 /* Runs all calls until they have ended, or until the deadline. */
 void calls_wait(struct calls *calls, clock_ms_t deadline);
 
-/* Waits until one call is answered and returns it. Returns NULL if none is. */
+/*
+ * Waits until a web UI has answered one of the calls, and returns that call. Returns
+ * NULL if all have failed, or at the deadline.
+ */
 const struct call *calls_wait_first(struct calls *calls, clock_ms_t deadline);
 
-/* Aborts the calls that are still running. */
+/* Aborts the calls that are still running, and frees all of them. */
 void calls_free(struct calls *calls);
 
 /*
- * Returns whether the node that was asked has answered in full, rather than HAProxy for
- * it.
+ * Returns whether the web UI that was asked has answered in full, with any status. An
+ * error that HAProxy has sent in its place does not count.
  */
 bool call_is_answered(const struct call *call);
 

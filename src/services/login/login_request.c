@@ -10,7 +10,8 @@
 
 /* The headers that determine where the body ends. */
 struct framing {
-	int64_t length; /* -1: not given */
+	/* This is the Content-Length, or -1 if the request has none. */
+	int64_t length;
 	bool is_chunked;
 };
 
@@ -58,7 +59,10 @@ find_task(const char *word)
 	return task;
 }
 
-/* Parses "NAME=1 NAME=0 ...", where 1 means that the node is up. */
+/*
+ * Parses "NAME=1 NAME=0 ...", where 1 means that the node is up. Returns NULL, or a
+ * sentence on what is wrong.
+ */
 static const char *
 parse_nodes(struct login_request *request, char *list)
 {
@@ -79,7 +83,7 @@ parse_nodes(struct login_request *request, char *list)
 	return NULL;
 }
 
-/* These parsers return NULL, or the fault. */
+/* Parses one header line. Returns NULL, or a sentence on what is wrong. */
 static const char *
 parse_header(struct login_request *request, struct framing *framing, char *line)
 {
@@ -128,7 +132,10 @@ parse_request_line(struct login_request *request, char *line)
 	return NULL;
 }
 
-/* Each line of the head ends in CRLF. */
+/*
+ * Parses the request line and the headers, each of which ends in CRLF. Returns NULL, or
+ * a sentence on what is wrong.
+ */
 static const char *
 parse_head(struct login_request *request, struct framing *framing)
 {

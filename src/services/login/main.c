@@ -1,6 +1,6 @@
 /*
- * cmonha-ui-login: serves login/shared_login.h to HAProxy. Standard input is the
- * listening socket.
+ * cmonha-ui-login, the login service (shared_login.h). systemd passes the listening
+ * socket as standard input, and each connection from HAProxy gets a process.
  */
 #include <sys/prctl.h>
 #include <sysexits.h>

@@ -1,15 +1,53 @@
 /*
- * The login service makes a login, a logout or the renewal of a session at the web UIs
- * of all nodes, for one request of HAProxy. It keeps nothing from one request to the
- * next; the client's cookie holds all sessions. See "How a login travels" in
- * src/README.md.
+ * The login service. With the setting shared_login, it logs a user in at the web UIs of
+ * all nodes, so that the user stays logged in when one of them fails.
+ *
+ * Each web UI (ccmgr) keeps its sessions in its own memory, so a user needs a session
+ * on every node. Sending the login to all nodes at once is not safe: a wrong password
+ * would count several times against the account, and three refusals suspend it. A
+ * cookie for each node is not safe either, since a browser could end up with the
+ * sessions of two users. So the browser makes one request, and gets one cookie that is
+ * only ever replaced whole: sid=~cc1:SESSION~cc2:SESSION (cluster/session_cookie.h).
+ *
+ * browser --> HAProxy --> login service --> HAProxy --> each node's web UI
+ *                (login.sock)     (PORT-nodes.sock)
+ *
+ * conf/haproxy/login-request.cfg recognizes a login. login-backend.cfg adds headers
+ * with the task, the user's node, and the nodes that are up. The service reads no file
+ * and has no network, so its own requests go back through HAProxy. Each request gets a
+ * process, and nothing is kept from one request to the next.
+ *
+ * For example, alice logs in at 09:00, and her browser has last used cc1:
+ *
+ *  1. A request without the password shows that the web UI of cc1 answers. After 1 s
+ *     without an answer, the first other node that answers would be used.
+ *  2. The password goes to cc1 alone. A refusal ends the login. So does a user who is
+ *     defined only in that one ccmgr, and who gets only that session.
+ *  3. A second node, say cc2, gets the password alone, because it may be a one-time
+ *     password. When cc2 has accepted it, cc3 and any further nodes get it in parallel.
+ *     A slow node may delay the login by about 2 s, and is then left out.
+ *  4. The browser gets the response of cc1, with the combined cookie. The sessions of
+ *     its previous cookie are then logged out.
+ *
+ * Other requests do not pass through this service. HAProxy picks a node, and passes on
+ * only that node's part of the cookie. If cc1 fails at 09:30, alice goes on at cc2. If
+ * a node answers with 401, login-response.cfg redirects the browser to the next node
+ * for which it has a session.
+ *
+ * A logout takes the same path as a login, to all nodes that have a session. So does
+ * the "renewal", a session keep-alive that HAProxy asks for every five minutes, because
+ * the sessions on the unused nodes would expire. Neither needs a password, so slots.h
+ * limits their processes.
+ *
+ * If the service's socket is closed, HAProxy sends the login to one node. That node's
+ * plain cookie works as it does without shared_login.
  */
 #ifndef CMONHA_LOGIN_SHARED_LOGIN_H
 #define CMONHA_LOGIN_SHARED_LOGIN_H
 
 /*
- * Reads one request from the connection, and carries it out even if the client leaves.
- * `slots` is from slots_open().
+ * Reads one request from the connection `fd`, and carries it out even if the client
+ * disconnects. `slots` is the result of slots_open().
  */
 void shared_login_serve(int fd, int slots);
 

@@ -5,7 +5,10 @@
 
 #include "base/log.h"
 
-/* A slot is a byte, which the kernel unlocks however its process ends. */
+/*
+ * A slot is a lock on one byte of a file, which the kernel releases however its process
+ * ends. Each kind of slot has a range of bytes.
+ */
 static const struct {
 	int first, end;
 } ranges[] = {
