@@ -1,11 +1,20 @@
 /*
- * Decides when to restart one of the two HAProxys: when it has not responded on any
- * socket for a long time, or has lost a socket's file. A restart may not help, so the
- * pauses between restarts grow. This module only makes the request of
- * host/restart_request.h, and never blocks.
+ * Decides when to restart one of the node's two HAProxy instances: the users' proxy, or
+ * the leader port.
  *
- * The virtual IP is handed over first. There is no restart during an apply, if "haproxy
- * -c" rejects the configuration, or if the administrator has stopped the unit.
+ * systemd restarts a HAProxy that has exited, but not one that hangs, or whose socket
+ * file somebody has deleted. Such a node soon loses the virtual IP
+ * (failover/fitness.h), but it would stay useless until an administrator noticed.
+ *
+ * For example, cc1's HAProxy hangs at 0 s, and cc2 has the virtual IP at 3 s. At 30 s
+ * HAProxy has still not responded on any socket, so this module requests a restart. A
+ * restart may not help, so the next request waits a minute, and that pause doubles up
+ * to 32 minutes.
+ *
+ * The watcher must not block, so it only leaves the request in a file
+ * (host/restart_request.h), and inspect/haproxy_restart.c carries it out. There is no
+ * restart during an apply, if "haproxy -c" rejects the configuration, or if the
+ * administrator has stopped the unit.
  */
 #ifndef CMONHA_DAEMON_HAPROXY_WATCHDOG_H
 #define CMONHA_DAEMON_HAPROXY_WATCHDOG_H

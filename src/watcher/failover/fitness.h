@@ -1,12 +1,25 @@
 /*
- * Whether this node may hold the virtual IP, and if not, why: what the file that
- * keepalived tracks must say (vrrp/vrrp_directory.h). Pure, so that tests/model can
- * search it; times are milliseconds that are left.
+ * Decides whether this node may have the virtual IP. It is the one place in which all
+ * reasons against that come together.
  *
- * After its link was down another node must be reached first: a switch may not forward
- * frames for some seconds then (spanning tree, LACP), and a keepalived that hears
- * nobody meanwhile becomes active, and with the higher priority stays so when the port
- * forwards, though another node has held the virtual IP all the time.
+ * keepalived runs the VRRP election, but knows nothing of HAProxy, of a drain or of a
+ * defect. It tracks a file (vrrp/vrrp_directory.h), and goes into the FAULT state while
+ * that file says "unfit". This module computes what the file must say, and keeps the
+ * reason for the log and for `status`. Some reasons are the results of other modules,
+ * such as impairment.h and holders.h.
+ *
+ * For example, cc1 is active, and its HAProxy hangs at 0 s. The watcher's next query,
+ * at 1 s at the latest, has had no answer 2 s later. The file becomes "unfit",
+ * keepalived resigns, and cc2 takes over. cc1 is fit again when its HAProxy answers.
+ *
+ * A node whose link was down stays unfit until it reaches another node, or for 5 s. A
+ * switch may forward no frames for some seconds after a link has come up (spanning
+ * tree, LACP). A keepalived that hears nobody meanwhile would become active. With the
+ * higher priority it would stay so, although another node has had the address all the
+ * time.
+ *
+ * The module does no I/O and reads no clock, so that tests/model can explore all its
+ * states. Its timers count milliseconds down to 0.
  */
 #ifndef CMONHA_FAILOVER_FITNESS_H
 #define CMONHA_FAILOVER_FITNESS_H

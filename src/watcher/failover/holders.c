@@ -5,13 +5,16 @@
 #include "base/macros.h"
 
 /*
- * These are garp_master_refresh of keepalived.conf, and how late an announcement may
- * be.
+ * keepalived.conf repeats the gratuitous ARP at the first interval
+ * (garp_master_refresh). The second time is the delay that we tolerate.
  */
 #define REFRESH_MS 1000
 #define LATE_MS    200
 
-/* Until version 2.2 keepalived announces together with its next advertisement. */
+/*
+ * Returns the longest time between two announcements. Up to version 2.2, keepalived
+ * delays each until its next advertisement.
+ */
 static int
 announcing_period(int interval)
 {
@@ -69,7 +72,10 @@ find(struct holders *holders, const unsigned char *mac)
 	return NULL;
 }
 
-/* Once this node gives way, one announcement may be lost. */
+/*
+ * Returns whether the holder's announcements are current. A node that already gives way
+ * tolerates one lost announcement.
+ */
 static bool
 announces(const struct holders *holders, const struct holder *holder)
 {
@@ -97,7 +103,10 @@ holders_note(struct holders *holders, enum neighbour_kind kind,
 		holder->is_node = true;
 }
 
-/* An echo is a router with proxy ARP, or another interface of this host. */
+/*
+ * A machine that answers for this node's own address answers for addresses that it does
+ * not have.
+ */
 void
 holders_identify(
     struct holders *holders, const unsigned char *mac, const struct address *peer)
@@ -113,9 +122,10 @@ holders_identify(
 }
 
 /*
- * A backup that hears the active node expects that one holder. With two holders it
- * stays out: if the one that it hears resigned for the other, the backup would hold an
- * election and prolong the contest.
+ * Returns how many holders are normal: one for a backup that receives advertisements,
+ * and otherwise none. With two holders a backup gives way too. If the holder that it
+ * hears resigned for the other, the backup would hold an election and prolong the
+ * conflict.
  */
 static size_t
 expected(const struct holders *holders, bool is_active)
@@ -168,11 +178,11 @@ holders_question_is_due(struct holders *holders, bool is_active)
 }
 
 /*
- * Two active nodes cannot talk, so each waits for its turn, and resigns if the other is
- * still there: a node without a server goes first, then the one with the lower MAC
- * address. They notice each other less than a period apart. A node that hears the other
- * comes last: nothing would keep it back afterwards, and with preempt it would return
- * at once.
+ * Returns how long this active node waits before it resigns for a rival. Two rivals
+ * notice each other less than a period apart, so their turns are a period apart. A node
+ * without a server goes first, then the node with the lower MAC address. A node that
+ * receives the other's advertisements goes last: as a backup it would not give way, and
+ * with preempt it would take the address back at once.
  */
 static int
 turn(const struct holders *holders, bool serves, bool is_highest)

@@ -4,12 +4,16 @@
 #include "cluster/finding.h"
 
 /*
- * A withdrawn proxy waits this long for a holder. The proxy that has yielded becomes a
- * candidate first, so that a failed handover does not end on a node that is no better.
+ * A withdrawn proxy waits this many seconds for another node to take the address. The
+ * former holder becomes a candidate first, so that a failed handover does not end on a
+ * node that is no better.
  */
 #define FORMER_HOLDER_WAITS 2
 #define BACKUP_WAITS        4
-/* A return waits this long for other backups to withdraw; they may not hear it. */
+/*
+ * A failback waits this many seconds for the other backups to withdraw, and no longer,
+ * because they may not hear the request.
+ */
 #define FAILBACK_WAITS 4
 
 #define READY_FOR_FAILBACK (FLAG_ACCEPTS_FAILBACK | FLAG_CANDIDATE)
@@ -86,7 +90,11 @@ count_bad_second(struct impairment *self, const struct impairment_facts *facts,
 {
 	bool has_lasted = self->is_impaired || self->bad_seconds == times->grace_period;
 
-	/* A lasting suspicion must not let a brief defect move the address at once. */
+	/*
+	 * An unconfirmed defect may have lasted for hours. A confirmed defect that
+	 * follows it must still last for the whole grace period before it moves the
+	 * address.
+	 */
 	if (facts->is_active && has_lasted && self->is_unconfirmed &&
 	    !facts->is_unconfirmed) {
 		self->bad_seconds = 0;
@@ -105,7 +113,10 @@ count_bad_second(struct impairment *self, const struct impairment_facts *facts,
 	self->is_impaired |= has_successor(facts) || has_healthy_holder(facts);
 }
 
-/* Each move doubles the time until the address can return, and so move again. */
+/*
+ * Each handover doubles the time until this proxy counts as healthy, and so until the
+ * address can come back and leave again.
+ */
 static void
 count_good_second(struct impairment *self, const struct impairment_times *times)
 {
@@ -126,7 +137,10 @@ count_good_second(struct impairment *self, const struct impairment_times *times)
 		self->good_seconds = (int16_t)times->grace_period;
 }
 
-/* A loan ends when the address is back, or when its holder has admitted a user. */
+/*
+ * Tracks whether a failback to this node is possible. It no longer is when the address
+ * is back, or when the new holder has accepted a user.
+ */
 static void
 track_failback(struct impairment *self, const struct impairment_facts *facts,
     const struct impairment_times *times)
@@ -135,7 +149,9 @@ track_failback(struct impairment *self, const struct impairment_facts *facts,
 
 	if (is_back && self->failback_is_requested) {
 		self->ignored_defects |= self->failback_defects;
-		/* A suspicion that only a holder can have takes time to come back. */
+		/*
+		 * Some defects show only on the active node, and take time to reappear.
+		 */
 		self->ignore_seconds = (uint8_t)(3 * times->grace_period);
 	}
 	if (is_back || any_peer(facts, FLAG_ACTIVE, FLAG_NO_USER_YET))
@@ -150,7 +166,10 @@ track_failback(struct impairment *self, const struct impairment_facts *facts,
 		self->no_user_seconds++;
 }
 
-/* A peer that only this node's firewall bars needs a round of probes to be seen. */
+/*
+ * Returns whether users fail to connect, seen or unseen. If a peer is blocked only by
+ * this node's firewall, its SYNs do arrive, but that can take a whole round of probes.
+ */
 static bool
 users_fail(const struct impairment_facts *facts, const struct impairment_times *times)
 {
@@ -160,7 +179,9 @@ users_fail(const struct impairment_facts *facts, const struct impairment_times *
 }
 
 /*
- * Users get some time to arrive, since a barred stranger may be quicker than they are.
+ * Returns whether this active node must give the address back. Users get some seconds
+ * to arrive first, because a client that is blocked on purpose may be quicker than they
+ * are.
  */
 static bool
 must_fail_back(const struct impairment *self, const struct impairment_facts *facts,
@@ -172,8 +193,9 @@ must_fail_back(const struct impairment *self, const struct impairment_facts *fac
 }
 
 /*
- * Returns whether the return is under way. A lender that has withdrawn needs some
- * seconds to stand for election again, and a drained one never does.
+ * Takes one step of a failback, and returns whether the failback is still in progress.
+ * The former holder needs some seconds to become a candidate again, and never does if
+ * it has been drained.
  */
 static bool
 fail_back(struct impairment *self, const struct impairment_facts *facts,
@@ -193,6 +215,7 @@ fail_back(struct impairment *self, const struct impairment_facts *facts,
 	return true;
 }
 
+/* Decides whether the active node begins a handover or a failback. */
 static void
 judge_as_holder(struct impairment *self, const struct impairment_facts *facts,
     const struct impairment_times *times)
@@ -218,15 +241,18 @@ judge_as_holder(struct impairment *self, const struct impairment_facts *facts,
 }
 
 /*
- * Leaving the state FAULT takes keepalived as long as a takeover. So a backup withdraws
- * only while a better one would survive a crash of the holder, or if it would otherwise
- * take the address back.
+ * keepalived needs as long to leave the FAULT state as to take over, so a withdrawn
+ * backup is of no use if the holder crashes. A backup therefore withdraws only while a
+ * healthy backup remains, or if it would otherwise preempt the holder.
  */
 static bool
 must_backup_withdraw(const struct impairment *self,
     const struct impairment_facts *facts, const struct impairment_times *times)
 {
-	/* A lender that preempted before the recall would dismiss nothing. */
+	/*
+	 * If the former holder preempted before the failback, it would not learn that
+	 * its handover was useless, and would hand over again.
+	 */
 	if (facts->would_preempt && self->failback_defects &&
 	    !self->failback_is_requested && self->handovers &&
 	    self->good_seconds < 3 * times->grace_period)
@@ -241,6 +267,10 @@ must_backup_withdraw(const struct impairment *self,
 	       (self->is_impaired || any_peer(facts, FLAG_WANTS_HANDOVER, 0));
 }
 
+/*
+ * Decides whether a backup, or a node that has just handed over, stays out of the
+ * election.
+ */
 static void
 judge_as_backup(struct impairment *self, const struct impairment_facts *facts,
     const struct impairment_times *times)

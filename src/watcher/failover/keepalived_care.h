@@ -1,9 +1,21 @@
 /*
- * When a running keepalived must be reloaded or restarted. Seen with keepalived 2.1 to
- * 2.3: an instance whose address was missing stays in the state FAULT when the address
- * comes, until a reload; and one whose interface was deleted and made again says
- * BACKUP, but neither hears nor sends, until a restart. A backup that hangs shows only
- * when it misses an election. Pure, as fitness.h is.
+ * Decides when the watcher reloads or restarts a running keepalived. systemd restarts
+ * only a keepalived that has exited, but a running one can also be unable to take over
+ * or to let go. The reason for the action is called its "ailment":
+ *
+ *  - keepalived stays in the FAULT state although the node is fit (fitness.h). Versions
+ *    2.1 to 2.3 do so if the node's address was missing at their start. A reload helps.
+ *  - Its interface was deleted and created again. keepalived then says BACKUP, but
+ *    neither hears nor sends until it is restarted.
+ *  - It hangs. On the active node that shows when it keeps the address although the
+ *    node is unfit. On a backup it shows only when it misses an election.
+ *
+ * For example, cc2 boots, and gets its address by DHCP at 0 s, after keepalived has
+ * started. At 1 s keepalived is still in the FAULT state, and is reloaded. If that does
+ * not help, it is restarted at 3 s, and again after pauses that double up to a minute.
+ *
+ * The module does no I/O and reads no clock, so that tests/model can explore all its
+ * states.
  */
 #ifndef CMONHA_FAILOVER_KEEPALIVED_CARE_H
 #define CMONHA_FAILOVER_KEEPALIVED_CARE_H

@@ -7,7 +7,10 @@
 #include "base/macros.h"
 
 #define PRIORITY_MAX 254 /* RFC 5798, 5.2.4 */
-/* After a long absence each side may need a second to resolve the other's address. */
+/*
+ * After a long absence, each of two nodes may need a second to resolve the other's
+ * address by ARP.
+ */
 #define RESOLUTION_MS 2000
 
 void
@@ -22,7 +25,10 @@ is_present(const struct stickiness_peer *peer)
 	return peer->presence_ms > STICKINESS_SILENCE_MS;
 }
 
-/* A master whose keepalived hangs sends no advertisement, but its heartbeats go on. */
+/*
+ * Advances the peer's timers. A peer whose heartbeat says that it is active stays a
+ * rival without advertisements, because its keepalived may only hang.
+ */
 static void
 age_peer(const struct stickiness *self, struct stickiness_peer *peer, int milliseconds)
 {
@@ -43,7 +49,10 @@ stickiness_pass(struct stickiness *self, struct stickiness_peer *peers, size_t c
 {
 	size_t present = 0, just_lost = 0;
 
-	/* The watcher runs every second, so this node has stalled and not its peers. */
+	/*
+	 * The watcher runs every second, so a longer gap shows that this node was
+	 * frozen. Its peers were not absent.
+	 */
 	if (milliseconds >= STICKINESS_SILENCE_MS) {
 		self->hold_down_ms = self->convergence_ms;
 		return;
@@ -77,7 +86,10 @@ stickiness_note_advert(
 {
 	peer->advertised = (uint8_t)priority;
 	peer->rival_ms = priority ? self->convergence_ms : 0;
-	/* A master to which keepalived defers is not outranked while it is heard. */
+	/*
+	 * keepalived is about to defer to this master, or already does. Raising the
+	 * priority now would take the address from a node that has it rightly.
+	 */
 	if (!is_active || priority >= self->priority)
 		self->hold_down_ms = MAX(self->hold_down_ms, STICKINESS_SILENCE_MS);
 }
@@ -94,6 +106,10 @@ capped(const struct stickiness *self, const struct stickiness_peer *peers, size_
 	return MIN(configured, ceiling);
 }
 
+/*
+ * Returns the priority with which this active node wins against every peer that may be
+ * a master.
+ */
 static int
 outrank(
     const struct stickiness *self, const struct stickiness_peer *peers, size_t count)
@@ -113,9 +129,10 @@ outrank(
 		}
 	}
 	/*
-	 * Each of the last two nodes outranks the other's last priority. One that hears
-	 * the other is not cut off, and goes further. If neither does, they cannot tell
-	 * who is away, and the configured priorities decide.
+	 * When only two nodes are left, each raises its priority above the other's last
+	 * one, so one must go further. A node that still hears its rival does, because
+	 * it is not cut off. If neither hears the other, the higher configured priority
+	 * does.
 	 */
 	if (has_rival && !has_plain_backup &&
 	    (!is_alone || self->configured > self->last_peer_priority))

@@ -1,15 +1,31 @@
 /*
- * Decides this node's VRRP priority without preempt, so that a node that was away does
- * not take the virtual IP from one that stayed.
+ * Keeps the virtual IP on the active node when another node returns from an absence. It
+ * computes this node's VRRP priority, unless the cluster file has "preempt = yes".
  *
- * keepalived's nopreempt binds only a backup. A node that was frozen or cut off returns
- * as a master, because it was one or because its timer has expired, and its first
- * advertisement is out before its watcher can act. So the active node prepares: while a
- * peer may return as a master, it keeps its own priority above that peer's. The peer
- * need not cooperate. A node that was away itself raises nothing.
+ * keepalived's `nopreempt` is not enough for that, because it binds only a node in the
+ * BACKUP state. A node that was frozen or cut off returns in the MASTER state: either
+ * it was the master, or it has heard no advertisements and elected itself. Of two
+ * masters the higher priority wins, so the address would move a second time and break
+ * users' connections. The returning node cannot prevent that, because its keepalived
+ * advertises before its watcher can act.
  *
- * The functions are pure, so that tests/model can search them. Times are remaining
- * milliseconds.
+ * So the active node prepares instead. While a peer is silent, and for a short time
+ * after it is heard again, the active node keeps its own priority above that peer's.
+ * For example, cc1 has the priority 180, cc2 140 and cc3 100:
+ *
+ *  1. At 0 s the virtual machine of cc1, the active node, is frozen.
+ *  2. At 1.5 s cc2 and cc3 count cc1 as absent, since its heartbeats are missing.
+ *  3. At 2.5 s keepalived elects cc2, whose watcher then raises its priority to 181.
+ *  4. At 60 s cc1 resumes as a master with 180, hears 181, and becomes a backup.
+ *  5. About 3 s later cc2 returns to 140.
+ *
+ * A node that was absent itself must not do the same, although it too finds its peers
+ * silent. It recognizes a freeze by a gap in its own ticks. It recognizes a lost
+ * network by losing most of the nodes at once. With only two nodes left, neither can
+ * tell who was cut off, and the configured priorities decide.
+ *
+ * The module does no I/O and reads no clock, so that tests/model can explore all its
+ * states. vrrp_priority.h supplies the input, and passes the result to keepalived.
  */
 #ifndef CMONHA_FAILOVER_STICKINESS_H
 #define CMONHA_FAILOVER_STICKINESS_H
@@ -18,55 +34,86 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Higher priorities are lowered to this one, so that they can be exceeded. */
+/*
+ * A configured priority above this one is lowered, to leave room for raising another.
+ */
 #define STICKINESS_CEILING 250
 
 /*
- * A peer is away after this silence. It is longer than the second between heartbeats,
- * and shorter than a pause that causes an election with the default settings.
+ * A peer counts as absent after this silence. It is longer than the second between
+ * heartbeats, and shorter than a pause that causes an election with the default
+ * settings.
  */
 #define STICKINESS_SILENCE_MS 1500
 
-/* Both structures start zeroed. */
+/*
+ * What this node knows of one other node. It starts zeroed, and its timers count down
+ * to 0.
+ */
 struct stickiness_peer {
-	int presence_ms;    /* this counts down from twice the silence above */
-	int rival_ms;       /* for this time the peer may turn out to be a master */
-	uint8_t advertised; /* its last priority, for as long as the rivalry lasts */
-	/* The caller keeps these two up to date. */
-	uint8_t configured; /* its priority in the cluster file; 0 if it is no proxy */
-	bool says_active;   /* in its heartbeat */
+	/*
+	 * Each sign of life sets this timer to twice STICKINESS_SILENCE_MS. The peer is
+	 * present in the first half of that time, and has just been lost in the second.
+	 */
+	int presence_ms;
+	/*
+	 * The peer may be a master while this timer runs. The timer stands still while
+	 * the peer is absent.
+	 */
+	int rival_ms;
+	/* The priority in the peer's last advertisement, while it may be a master. */
+	uint8_t advertised;
+	/*
+	 * The caller sets this to the peer's priority in the cluster file, or to 0 for
+	 * a node that runs no keepalived.
+	 */
+	uint8_t configured;
+	/*
+	 * The caller sets this while the peer's heartbeat says that it has the address.
+	 */
+	bool says_active;
 };
 
+/* The state of this node. It starts zeroed. */
 struct stickiness {
-	int convergence_ms; /* two masters that hear each other are one after this time
-			     */
-	int hold_down_ms;   /* an active node leaves its priority alone for this time */
-	uint8_t last_peer_priority; /* the configured priority of the last peer to be
-				       present */
-	uint8_t configured;         /* this node's; the caller keeps it up to date */
-	uint8_t priority;           /* the result */
-	uint8_t present;            /* the number of peers that are not away */
-	bool is_cut_off; /* it has lost most nodes at once, and none is back */
+	/*
+	 * Two masters that can hear each other again need at most this long to agree.
+	 */
+	int convergence_ms;
+	/* An active node keeps its present priority until this timer has run out. */
+	int hold_down_ms;
+	/* The configured priority of the last peer that was still present. */
+	uint8_t last_peer_priority;
+	/* The caller sets this to this node's priority in the cluster file. */
+	uint8_t configured;
+	uint8_t priority; /* the result, which keepalived is to advertise */
+	uint8_t present;  /* the number of peers that are not absent */
+	/* This node has lost most nodes at once, and none of them is back. */
+	bool is_cut_off;
 };
 
-/* Call this at the start, and with each new interval between advertisements. */
+/*
+ * Call this at the start, and whenever the interval between advertisements changes. The
+ * interval is in milliseconds.
+ */
 void stickiness_begin(struct stickiness *self, int interval);
 
+/* Advances all timers by the time since the last call. */
 void stickiness_pass(struct stickiness *self, struct stickiness_peer *peers,
     size_t count, int milliseconds);
 
 /* Records a sign of life that the peer gives every second, such as a heartbeat. */
 void stickiness_note_contact(struct stickiness_peer *peer);
 
-/* Records an advertisement that keepalived accepts. */
+/* Records an advertisement that keepalived accepts. `is_active` describes this node. */
 void stickiness_note_advert(struct stickiness *self, struct stickiness_peer *peer,
     int priority, bool is_active);
 
-/* Sets `priority`. */
+/* Computes self->priority from what has been recorded. */
 void stickiness_judge(struct stickiness *self, const struct stickiness_peer *peers,
     size_t count, bool is_active);
 
-/* Returns the time until the next peer would count as away, or INT_MAX. */
+/* Returns the milliseconds until the next peer would count as absent, or INT_MAX. */
 int stickiness_next_change(const struct stickiness_peer *peers, size_t count);
 
 #endif

@@ -11,7 +11,10 @@
 #define PACKETS_MAX       256
 #define ELECTION_SLACK_MS 1500
 #define NAMES_MS          5000
-/* An answer is remembered for two seconds. */
+/*
+ * A node that resigns keeps the address for a while, and its last ARP answer is
+ * remembered for two more seconds.
+ */
 #define HANDOVER_MS ((VRRP_LINGER_SECONDS + 2) * INT64_C(1000))
 
 /*
@@ -122,7 +125,10 @@ read_neighbour(struct vip_monitor *monitor, const struct settings *settings)
 	return true;
 }
 
-/* A holder is identified by the other addresses that it answers for. */
+/*
+ * Asks for the nodes' own addresses. A holder is known only by its MAC address, and the
+ * answers show which node that is.
+ */
 static void
 ask_for_names(struct vip_monitor *monitor, const struct settings *settings)
 {
@@ -142,7 +148,10 @@ ask_for_names(struct vip_monitor *monitor, const struct settings *settings)
 		neighbour_ask(&monitor->link, peer, &settings->address);
 }
 
-/* Advertisements come last: a resignation outdates that node's announcements. */
+/*
+ * The advertisements are read last, because a resignation among them makes that node's
+ * earlier announcements void.
+ */
 void
 vip_monitor_run(
     struct vip_monitor *monitor, const struct settings *settings, bool is_active)
@@ -161,7 +170,10 @@ vip_monitor_run(
 		ask_for_names(monitor, settings);
 	if (!holders_question_is_due(&monitor->holders, is_active))
 		return;
-	/* Port security drops the first request; arp_ignore may drop the second. */
+	/*
+	 * The first query names no sender, and a switch with port security drops it.
+	 * The second names this node, and a holder with arp_ignore may not answer it.
+	 */
 	FOR_EACH_IN (vip, vips) {
 		neighbour_ask(&monitor->link, vip, NULL);
 		if (monitor->holders.is_alert && monitor->may_speak &&

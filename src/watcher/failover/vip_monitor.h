@@ -1,7 +1,24 @@
 /*
- * Owns the sockets behind holders.h and heartbeat.h. It listens to advertisements
- * alongside keepalived and to messages about the virtual IPs on their link, and asks
- * who has those addresses. No function blocks.
+ * Does the network I/O for three modules that decide about the virtual IP, and which do
+ * none themselves so that they can be tested in every order of events.
+ *
+ *   packets                          go to            which decides
+ *   VRRP advertisements, ARP or NDP  holders.h        whether another node has the
+ *                                                     address although VRRP is silent
+ *   advertisements, heartbeats       vrrp_priority.h  this node's VRRP priority
+ *   heartbeats                       heartbeat.h      what each peer's state is
+ *
+ * keepalived tells other programs only of its own state, and not what it receives. So
+ * the monitor has a raw socket that gets a copy of each advertisement. It counts only
+ * those that keepalived accepts too (vrrp/vrrp_advert.h). Otherwise the watcher would
+ * believe that all is well while keepalived is about to elect a second active node.
+ *
+ * For example, cc1 is active, but its keepalived sends wrong checksums, as that of
+ * Ubuntu 22.04 does. The monitor on cc2 does not pass those advertisements on, and
+ * notes the sender for `status`. holders.h then has it ask by ARP who has the virtual
+ * IP. cc1 answers, so cc2 stays a standby.
+ *
+ * No function blocks.
  */
 #ifndef CMONHA_FAILOVER_VIP_MONITOR_H
 #define CMONHA_FAILOVER_VIP_MONITOR_H
@@ -13,28 +30,40 @@
 #include "vrrp/vrrp_instance.h"
 
 struct vip_monitor {
-	struct vrrp_instance instance; /* as keepalived runs it */
+	/* The VRRP instance as the running keepalived has loaded it. */
+	struct vrrp_instance instance;
 	struct holders holders;
 	struct vrrp_priority priority;
 	struct neighbour_link link;
 	struct heartbeats heartbeats;
 	/*
-	 * The caller sets this while the host has the node's address. Otherwise the
-	 * monitor sends only the anonymous queries for the virtual IPs.
+	 * The caller sets this while the host has the node's own address. A host
+	 * without it, such as a clone, must not act as the node, and sends only ARP
+	 * probes for the virtual IPs, which name no sender.
 	 */
 	bool may_speak;
-	int heartbeat_link;  /* the socket; -1: none */
+	int heartbeat_link;  /* the socket for broadcast heartbeats, or -1 */
 	int holder_priority; /* the priority in the last advertisement */
-	int adverts;         /* the socket; -1: none */
+	int adverts;         /* the socket for IP protocol 112, or -1 */
 	unsigned interface;  /* the index of the opened interface */
-	size_t nameless;     /* the number of holders that are not known peers */
-	clock_ms_t handover; /* a node that resigned may answer until this time */
 	/*
-	 * A node that resigned must have a successor by this time; 0 if none is
-	 * awaited.
+	 * The number of machines that have a virtual IP, and are not known to be peers.
+	 */
+	size_t nameless;
+	/*
+	 * A node that has resigned keeps the address for some seconds, and may still
+	 * answer for it until this time.
+	 */
+	clock_ms_t handover;
+	/*
+	 * When the active node resigns, another must have taken over by this time. It
+	 * is 0 while no election is awaited.
 	 */
 	clock_ms_t election_due;
-	/* At this time the peers are queried again about nameless holders. */
+	/*
+	 * The time of the next ARP queries for the peers' own addresses, whose answers
+	 * show which peer has a holder's MAC address.
+	 */
 	clock_ms_t next_names;
 	/* The last sender of a wrong checksum, and when that advertisement expires. */
 	struct address garbling_peer;
@@ -47,8 +76,8 @@ struct vip_monitor {
 	}
 
 /*
- * Opens the sockets for a new instance or interface. Returns 0, or -1 with errno as
- * neighbour_open() does; then no holder is found, and keepalived decides alone.
+ * Opens the sockets for a new VRRP instance or interface. Returns 0, or -1 with errno
+ * set. After a failure no holder is found, and keepalived decides alone.
  */
 int vip_monitor_open(struct vip_monitor *monitor, const struct settings *settings);
 
@@ -59,6 +88,7 @@ int vip_monitor_open(struct vip_monitor *monitor, const struct settings *setting
 void vip_monitor_run(
     struct vip_monitor *monitor, const struct settings *settings, bool is_active);
 
+/* Sends the heartbeat to each peer, and also broadcasts it if a node needs that. */
 void vip_monitor_send_heartbeat(const struct vip_monitor *monitor,
     const struct settings *settings, const struct heartbeat *heartbeat);
 

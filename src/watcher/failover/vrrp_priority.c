@@ -40,7 +40,7 @@ vrrp_priority_note_advert(struct vrrp_priority *self, const struct address *send
 static void
 follow_nodes(struct vrrp_priority *self, const struct priority_facts *facts)
 {
-	/* A new cluster file may have given the peers other places. */
+	/* A new cluster file may list the peers in another order. */
 	struct vrrp_priority before = *self;
 
 	self->count = 0;
@@ -57,7 +57,10 @@ follow_nodes(struct vrrp_priority *self, const struct priority_facts *facts)
 		peer->configured =
 		    node->roles & NODE_PROXY ? (uint8_t)node->priority : 0;
 		peer->says_active = facts->heartbeats->at[i].flags & FLAG_ACTIVE;
-		/* Such a node sends no heartbeat, but can show who is cut off. */
+		/*
+		 * A node without keepalived sends no heartbeat. Its health check still
+		 * helps to tell which of the other nodes is cut off.
+		 */
 		if (!peer->configured && facts->has_answered[i])
 			stickiness_note_contact(peer);
 	}
@@ -67,8 +70,9 @@ follow_nodes(struct vrrp_priority *self, const struct priority_facts *facts)
 }
 
 /*
- * Only another master turns a master into a backup. Its advertisement restrains this
- * node too, but for a shorter time than an absence of its own does.
+ * Records a loss if this node has become a backup although it had raised its priority.
+ * A loss after an absence of this node itself is intended. Such an absence shows in a
+ * hold-down timer that is longer than an advertisement can set it.
  */
 static void
 count_loss(struct vrrp_priority *self, enum vrrp_state state)
@@ -104,8 +108,9 @@ vrrp_priority_run(
 		offset = self->stickiness.priority - self->stickiness.configured;
 	}
 	/*
-	 * A backup whose priority changes forgets a resignation, and waits for the
-	 * whole timeout: vrrp_set_effective_priority() of keepalived.
+	 * When the active node resigns, a backup takes over almost at once. If the
+	 * backup's priority changes meanwhile, it waits for the whole timeout instead;
+	 * see vrrp_set_effective_priority() in keepalived.
 	 */
 	if (facts->awaits_election && facts->state == VRRP_BACKUP)
 		return;

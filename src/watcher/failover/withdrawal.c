@@ -17,9 +17,10 @@ count_unheard(const struct withdrawal_facts *facts, unsigned roles)
 }
 
 /*
- * The nodes that this one does not hear may have a leader, and a proxy that shows it.
- * Without a quorum a single controller may lead. But a proxy that hears most nodes then
- * takes the others for dead, or the loss of the leader would take every proxy out.
+ * Returns whether the nodes that this one cannot reach may have a leader and a proxy
+ * among them. Normally that takes a majority of the controllers. With "quorum = no" one
+ * controller can lead. A proxy that still reaches most nodes then takes the others for
+ * dead, or else the loss of the leader would withdraw every proxy.
  */
 static bool
 may_be_cut_off(const struct withdrawal_facts *facts)

@@ -1,8 +1,14 @@
 /*
- * Captures the TCP handshakes at the users' ports of the virtual IPs. A packet socket
- * sees a SYN before this node's firewall does, and the SYN-ACK only if the firewall and
- * the routes have let it out. A filter in the kernel passes the headers of those two
- * packets and nothing else. No function waits for the network.
+ * Captures the TCP handshakes at the users' ports of the virtual IPs, from which
+ * syn_monitor.h concludes whether users can connect.
+ *
+ * A connection that the host's firewall drops never reaches HAProxy, and appears in
+ * none of its counters. A packet socket, however, sees a SYN before the firewall does.
+ * It sees the SYN-ACK only if the firewall and the routes have let that out. So a SYN
+ * from 192.0.2.7 to port 443 that is not followed by a SYN-ACK shows a blocked client.
+ *
+ * A BPF filter in the kernel passes the headers of those two kinds of packet and
+ * nothing else, so no user's data is read. No function waits for the network.
  */
 #ifndef CMONHA_PROBES_SYN_CAPTURE_H
 #define CMONHA_PROBES_SYN_CAPTURE_H

@@ -8,19 +8,23 @@
 /* This many packets are read in a second. The kernel drops the rest of a flood. */
 #define PACKETS_MAX 512
 
-/* One SYN may be a stray, or its answer may not have been read yet. */
+/*
+ * Users fail once SYNs have gone unanswered in this many seconds. A single SYN may be a
+ * stray, or its answer may not have been read yet.
+ */
 #define UNANSWERED_MIN 2
-/* A failure must outlast the time that the probes need to raise a suspicion. */
+/* A failure is remembered for longer than the probes need to find a defect. */
 #define FAILURE_SECONDS  30
 #define ACCEPTED_SECONDS 15
 
 /*
- * A limit that allows less than one connection in this time bars the probes at all
- * nodes alike, and so raises no suspicion.
+ * Each accepted connection makes a client busy for this much longer. A rate limit that
+ * allows less than one connection in this time blocks the probes at all nodes alike,
+ * and so causes no handover anyway.
  */
 #define BUSY_SECONDS     8
 #define BUSY_SECONDS_MAX 86400
-/* The nodes connect at the same pace, so a limit bars them all within this time. */
+/* The nodes connect at the same pace, so a rate limit blocks all within this time. */
 #define NODES_SECONDS 60
 /* A former holder may use an old entry of its neighbour cache for so long. */
 #define CACHE_SECONDS 60
@@ -104,7 +108,7 @@ count_failures(struct syn_client *source, const struct cluster *cluster, int sec
 {
 	if (second - source->last_seen >= FAILURE_SECONDS) {
 		source->unanswered_seconds = 0;
-		/* A limit may bar a busy source for any time. */
+		/* A rate limit may block a busy client for any length of time. */
 		if (!source->was_busy)
 			source->blocked_sequence = 0;
 	}
@@ -117,7 +121,11 @@ count_failures(struct syn_client *source, const struct cluster *cluster, int sec
 	source->unanswered_seconds++;
 }
 
-/* Only the port at which a node measures shows exactly when it was barred. */
+/*
+ * Returns whether the source is a node that has been blocked at a known moment. That
+ * moment is known only for the port to which the node connects often, for the
+ * measurement of availability.
+ */
 static bool
 is_blocked_node(const struct syn_client *source)
 {
@@ -130,6 +138,10 @@ was_blocked_before(const struct syn_client *first, const struct syn_client *seco
 	return first->blocked_sequence < second->accepted_sequence;
 }
 
+/*
+ * Returns whether one node still got in after another was blocked, which shows a rate
+ * limit.
+ */
 static bool
 were_nodes_blocked_in_turn(const struct syn_monitor *self)
 {
@@ -146,6 +158,10 @@ were_nodes_blocked_in_turn(const struct syn_monitor *self)
 	return false;
 }
 
+/*
+ * Attributes the client's failures to a rate limit if it was not blocked together with
+ * the nodes.
+ */
 static void
 compare_with_nodes(const struct syn_monitor *self, struct syn_client *client)
 {
@@ -171,7 +187,11 @@ is_routed_elsewhere(const struct syn_monitor *self, const struct syn_client *sou
 	       self->second - source->peer_had_route < FAILURE_SECONDS;
 }
 
-/* Clients on the link, such as a monitor, say nothing about the routes. */
+/*
+ * Returns whether a blocked client counts as a user. For a client without a route, only
+ * accepted clients from other subnets speak against that. A client on the link, such as
+ * a monitor, needs no route.
+ */
 static bool
 may_be_user(const struct syn_monitor *self, const struct syn_client *source)
 {
@@ -183,7 +203,10 @@ may_be_user(const struct syn_monitor *self, const struct syn_client *source)
 	       (source->accepted_sequence || !is_recent(self, self->last_accept));
 }
 
-/* The clients take turns, so that no stranger hides a user. */
+/*
+ * Chooses the client whose route the peers are asked about. A heartbeat has room for
+ * one address, so the clients take turns, and an outsider cannot hide a user.
+ */
 static void
 choose_route_query(struct syn_monitor *self)
 {
