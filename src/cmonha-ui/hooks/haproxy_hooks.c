@@ -7,7 +7,7 @@
 #include "haproxy/server_state.h"
 #include "hooks/start_guard.h"
 #include "host/drain.h"
-#include "host/restriction.h"
+#include "host/template_restrictions.h"
 #include "plan/loaded_files.h"
 #include "plan/plan.h"
 #include "programs/haproxy_secrets.h"
@@ -66,7 +66,7 @@ prepare_haproxy(const struct machine *machine)
 {
 	if (link_in_chroot(machine, "peers.sock") < 0)
 		return EX_OSERR;
-	restriction_publish(machine->root, HAPROXY_CFG);
+	template_restrictions_publish(machine->root, HAPROXY_CFG);
 	renew_certificate(machine);
 	return users_file_publish(machine);
 }

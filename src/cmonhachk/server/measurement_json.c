@@ -5,7 +5,7 @@
 #include "clustercontrol/timing.h"
 #include "history/live.h"
 #include "host/balancer.h"
-#include "host/restriction.h"
+#include "host/template_restrictions.h"
 #include "host/watch_report.h"
 
 json_t *
@@ -27,7 +27,7 @@ measurement_json_make(const struct status *status)
 	member_set_bool(all, "holds", holds);
 	member_set_bool(all, "has_defect", member_is_true(watched, "has_defect"));
 	member_set_bool(all, "is_restricted",
-	    file_exists(BELOW(status->node->root, RESTRICTION_FILE)));
+	    file_exists(BELOW(status->node->root, TEMPLATE_RESTRICTIONS_FILE)));
 	member_set_integer(all, "time_ms", clock_wall());
 	/* A check that has just started knows nothing of its controller. */
 	if (verdict->rounds) {

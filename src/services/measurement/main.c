@@ -28,7 +28,7 @@
 #include "base/process.h"
 #include "history/event_words.h"
 #include "history/live.h"
-#include "host/restriction.h"
+#include "host/template_restrictions.h"
 #include "measurement/archive_thread.h"
 #include "measurement/checkpoint.h"
 #include "measurement/cluster_clock.h"

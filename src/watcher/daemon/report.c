@@ -14,8 +14,8 @@
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/haproxy_stat.h"
 #include "haproxy/refusals.h"
-#include "host/restriction.h"
 #include "host/server_list.h"
+#include "host/template_restrictions.h"
 #include "host/watch_report.h"
 
 #define CONFLICT_SECONDS 3
@@ -189,7 +189,7 @@ has_unmeasured_defect(const struct impairment *impairment, const char *root)
 {
 	return impairment->bad_seconds &&
 	       (impairment->defect != DEFECT_NO_DATA ||
-		   file_exists(BELOW(root, RESTRICTION_FILE)));
+		   file_exists(BELOW(root, TEMPLATE_RESTRICTIONS_FILE)));
 }
 
 /* A hung HAProxy fails the check without being told. */

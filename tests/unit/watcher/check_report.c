@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "base/member.h"
-#include "host/restriction.h"
+#include "host/template_restrictions.h"
 #include "host/watch_report.h"
 #include "scratch.h"
 #include "unit.h"
@@ -118,7 +118,7 @@ TEST(a_defect_that_the_measurement_may_miss)
 	ck_assert(publishes(DEFECT_NO_ROUTE, 1));
 	ck_assert(!publishes(DEFECT_NO_ROUTE, 0));
 	ck_assert(!publishes(DEFECT_NO_DATA, 1));
-	scratch_put(RESTRICTION_FILE + 1, "", 0644);
+	scratch_put(TEMPLATE_RESTRICTIONS_FILE + 1, "", 0644);
 	ck_assert(publishes(DEFECT_NO_DATA, 1));
 }
 

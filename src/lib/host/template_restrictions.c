@@ -1,4 +1,4 @@
-#include "host/restriction.h"
+#include "host/template_restrictions.h"
 
 #include "base/file.h"
 #include "haproxy/bind_line.h"
@@ -14,7 +14,7 @@ publish(const char *path, bool applies)
 }
 
 void
-restriction_publish(const char *root, const char *name)
+template_restrictions_publish(const char *root, const char *name)
 {
 	AUTO(text) content = {0};
 	bool is_restricted = false, has_default_port = false;
@@ -32,12 +32,12 @@ restriction_publish(const char *root, const char *name)
 		has_default_port |= bind_line_has_port(bind, REDIRECT_TLS_PORT) ||
 				    bind_line_has_port(bind, REDIRECT_HTTP_PORT);
 	}
-	publish(BELOW(root, RESTRICTION_FILE), is_restricted);
+	publish(BELOW(root, TEMPLATE_RESTRICTIONS_FILE), is_restricted);
 	publish(BELOW(root, NEEDS_PORT_FILE), !has_default_port);
 }
 
 bool
-restriction_allows_default_ports(const char *root)
+template_restrictions_allow_default_ports(const char *root)
 {
 	return file_exists(BELOW(root, NFT_PROGRAM)) &&
 	       !file_exists(BELOW(root, NEEDS_PORT_FILE));
