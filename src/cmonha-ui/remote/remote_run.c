@@ -9,7 +9,7 @@
 #include "base/waiting.h"
 #include "plan/applied.h"
 #include "remote/agreement.h"
-#include "remote/visit.h"
+#include "remote/page_check.h"
 
 #define AGREE_MS 20000
 #define PAUSE_MS 200
@@ -277,10 +277,10 @@ verify_and_report(
 {
 	AUTO_FREE char *again = name_repetition(run);
 	AUTO(text) faults = {0};
-	enum visit_result result =
-	    visit_all(&run->sessions, &run->context->cluster, &faults);
+	enum page_check_result result =
+	    page_check_all(&run->sessions, &run->context->cluster, &faults);
 	bool has_data = !reason->length;
-	bool is_verified = result == VISIT_SERVED && has_data;
+	bool is_verified = result == PAGE_CHECK_SERVED && has_data;
 
 	printf("%s: %zu node%s the same settings; %s%s\n",
 	    is_verified ? "verified" : "applied", run->order_count,
@@ -296,11 +296,11 @@ verify_and_report(
 		log_info("%s", line);
 	if (!has_data)
 		log_info("warning: %s", reason->data);
-	if (result == VISIT_FAILED || !has_data) {
+	if (result == PAGE_CHECK_FAILED || !has_data) {
 		recall_firewalls(run);
 		log_info(
 		    "the nodes keep the new configuration; run \"cmonha-ui verify\"%s, which names each problem with its remedy",
-		    result == VISIT_FAILED ? " on the node that got no page" : "");
+		    result == PAGE_CHECK_FAILED ? " on the node that got no page" : "");
 	}
 }
 

@@ -1,4 +1,4 @@
-#include "remote/visit.h"
+#include "remote/page_check.h"
 
 #include <poll.h>
 
@@ -21,21 +21,21 @@ may_get_leader(const struct cluster *cluster)
 }
 
 /* Asks one agent after the other to request the page, until one gets it. */
-static enum visit_result
+static enum page_check_result
 ask_nodes(struct sessions *sessions, const struct cluster *cluster, const char *vip,
     clock_ms_t deadline, struct text *fault)
 {
 	json_auto_t *request = json_pack("{s:s, s:s}", "step", "visit", "vip", vip);
-	enum visit_result result = VISIT_UNTRIED;
+	enum page_check_result result = PAGE_CHECK_UNTRIED;
 
 	FOR_EACH_IN (session, sessions) {
 		json_auto_t *reply = session_ask(session, request, STEP_MS);
 
 		if (member_is_true(reply, "served"))
-			return VISIT_SERVED;
+			return PAGE_CHECK_SERVED;
 		if (!member(reply, "served"))
 			continue;
-		result = VISIT_FAILED;
+		result = PAGE_CHECK_FAILED;
 		text_clear(fault);
 		text_addf(fault, "%s gets no page through %s: %s", session->name,
 		    cluster_is_balanced(cluster) ? "a proxy" : "the virtual IP",
@@ -61,28 +61,29 @@ find_entrances(const struct cluster *cluster)
 				: cluster_entrances(cluster);
 }
 
-enum visit_result
-visit_all(struct sessions *sessions, const struct cluster *cluster, struct text *faults)
+enum page_check_result
+page_check_all(
+    struct sessions *sessions, const struct cluster *cluster, struct text *faults)
 {
 	clock_ms_t deadline = clock_now() + STARTING_MS;
 	const struct prefix_list entrances = find_entrances(cluster);
-	enum visit_result worst = VISIT_SERVED;
+	enum page_check_result worst = PAGE_CHECK_SERVED;
 
 	FOR_EACH_IN (vip, &entrances) {
 		const char *address = ADDRESS_TEXT(&vip->address);
 		AUTO(text) fault = {0};
-		enum visit_result result;
+		enum page_check_result result;
 		WAITING("another node to get the page at %s", address);
 
 		while ((result = ask_nodes(sessions, cluster, address, deadline,
-			    &fault)) == VISIT_FAILED &&
+			    &fault)) == PAGE_CHECK_FAILED &&
 		       !*sessions->is_interrupted && clock_left(deadline) > 0 &&
 		       may_get_leader(cluster))
 			poll(NULL, 0, PAUSE_MS);
-		if (result == VISIT_FAILED)
+		if (result == PAGE_CHECK_FAILED)
 			text_addf(
 			    faults, "warning: %s\n", text_make_printable(fault.data));
-		else if (result == VISIT_UNTRIED)
+		else if (result == PAGE_CHECK_UNTRIED)
 			text_addf(faults,
 			    "no other node could ask for a page at %s; try that address from a user's machine\n",
 			    address);
