@@ -18,15 +18,15 @@
 /*
  * Points ccmgr at the leader port if the applied cluster file says `follow`. If an
  * administrator has since pointed it elsewhere, that happens only with `by_request`. In
- * any case, WEB_UI_FILE receives what the check must know, including any reason why
- * ccmgr cannot follow. Such a reason is not an error: users are then sent to the
+ * any case, WEB_UI_RECORD_FILE receives what the check must know, including any reason
+ * why ccmgr cannot follow. Such a reason is not an error: users are then sent to the
  * leader's own UI.
  */
 void ccmgr_update(const struct machine *machine, bool by_request);
 
 /*
- * Returns whether ccmgr's file differs from the one that WEB_UI_FILE describes, or that
- * is not known. It is false on a node without a controller.
+ * Returns whether ccmgr's file differs from the one that WEB_UI_RECORD_FILE describes,
+ * or that is not known. It is false on a node without a controller.
  */
 bool ccmgr_has_changed(const struct machine *machine);
 
@@ -42,8 +42,8 @@ bool ccmgr_would_change(const struct machine *machine, const struct cluster *clu
 
 /*
  * Restores the URL of every instance that uses the leader port, and removes
- * CCMGR_FORMER_FILE and WEB_UI_FILE. Returns 0, or -1 after logging an error that says
- * what to type; CCMGR_FORMER_FILE is then kept.
+ * CCMGR_FORMER_FILE and WEB_UI_RECORD_FILE. Returns 0, or -1 after logging an error
+ * that says what to type; CCMGR_FORMER_FILE is then kept.
  */
 int ccmgr_restore(const struct machine *machine);
 

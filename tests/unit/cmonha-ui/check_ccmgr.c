@@ -1,7 +1,7 @@
 #include "programs/ccmgr.h"
 
 #include "apply/transaction.h"
-#include "clustercontrol/web_ui.h"
+#include "clustercontrol/web_ui_record.h"
 #include "listening.h"
 #include "plan/applied.h"
 #include "plan/plan.h"
@@ -11,7 +11,7 @@
 
 #define YAML   "root" CCMGR_FILE
 #define FORMER "root" CCMGR_FORMER_FILE
-#define NOTE   "root" WEB_UI_FILE
+#define NOTE   "root" WEB_UI_RECORD_FILE
 
 #define WITH_URL(url) "instances:\n    - url: " url "\npool_visible: true\n"
 #define OWN           WITH_URL("127.0.0.1:9501")
@@ -231,14 +231,14 @@ TEST(trusts_neither_link_nor_mode)
 /* ccmgr is not asked to load the file, as with --no-start, and is then restarted. */
 TEST(follows_only_when_loaded)
 {
-	struct web_ui note;
+	struct web_ui_record note;
 
 	stand_in_begin();
 	rooted_machine.services = true;
 	scratch_put("systemd/on/show." CCMGR_UNIT, "echo 41\n", 0644);
 	scratch_put(YAML, OWN "port: 1\n", 0644);
 	follow(true);
-	web_ui_read(rooted_machine.root, &note);
+	web_ui_record_read(rooted_machine.root, &note);
 	ck_assert(note.is_astray);
 	ck_assert_ptr_nonnull(strstr(note.state, "has not loaded"));
 	scratch_put("systemd/on/show." CCMGR_UNIT, "echo 42\n", 0644);

@@ -2,18 +2,18 @@
  * Root records here what it has found out about this node's web UI server, because the
  * check's user may not read that server's own file.
  */
-#ifndef CMONHA_CLUSTERCONTROL_WEB_UI_H
-#define CMONHA_CLUSTERCONTROL_WEB_UI_H
+#ifndef CMONHA_CLUSTERCONTROL_WEB_UI_RECORD_H
+#define CMONHA_CLUSTERCONTROL_WEB_UI_RECORD_H
 
 #include "base/paths.h"
 #include "base/text.h"
 
 /* The file's first line is `state`. */
-#define WEB_UI_FILE STATE_DIRECTORY "/web-ui"
+#define WEB_UI_RECORD_FILE STATE_DIRECTORY "/web-ui"
 
 #define WEB_UI_FOLLOWS "follows the leader"
 
-struct web_ui {
+struct web_ui_record {
 	char state[384]; /* WEB_UI_FOLLOWS, or why it does not; "": not known */
 	/* The web UI could follow the leader, so an administrator needs to act. */
 	bool is_astray;
@@ -32,9 +32,9 @@ struct web_ui {
 };
 
 /* Reads the file of the machine below `root`. Without it all members are empty. */
-void web_ui_read(const char *root, struct web_ui *web_ui);
+void web_ui_record_read(const char *root, struct web_ui_record *record);
 
 /* Appends the text of the file. */
-void web_ui_write(const struct web_ui *web_ui, struct text *content);
+void web_ui_record_write(const struct web_ui_record *record, struct text *content);
 
 #endif
