@@ -15,8 +15,10 @@
 #include "host/node_state.h"
 #include "plan/applied.h"
 
-#define LEAVING_MS 2000 /* for busy clients to close their connections */
-#define FLUSH_MS   200
+/* After the reload, busy clients get this long to close their connections. */
+#define LEAVING_MS 2000
+/* A finished response needs at most this long to leave HAProxy. */
+#define FLUSH_MS 200
 
 /* Returns the ID of the process that accepts users' connections, or 0. */
 static int
@@ -31,6 +33,7 @@ find_worker(void)
 	return pid ? (int)strtol(pid, NULL, 10) : 0;
 }
 
+/* Reloads HAProxy. Returns whether a new process has replaced the process `worker`. */
 static bool
 replace_worker(int worker)
 {
@@ -45,7 +48,7 @@ replace_worker(int worker)
 	return next && next != worker;
 }
 
-/* Waits until no other command changes this node. */
+/* Waits until no other command changes this node, for DRAIN_FINISH_SECONDS at most. */
 static void
 await_command(int intent)
 {
@@ -107,7 +110,9 @@ drain_balancer_rejoin(const struct cluster *cluster, const struct node *self)
 	    proxy_takes_users(balancer_find_state("", cluster, self->name));
 
 	balancer_tell_haproxy("", !takes_users);
-	/* After this pause, /status shows it too. */
+	/*
+	 * The health check caches the state. After this pause, /status has the new one.
+	 */
 	poll(NULL, 0, NODE_STATE_LIFE_MS);
 	return takes_users;
 }

@@ -4,6 +4,7 @@
 #include "overview/cluster_state.h"
 #include "overview/view.h"
 
+/* Returns whether the HAProxy of any node would send users to the web UI of `node`. */
 static bool
 is_offered(const struct cluster *cluster, const struct answer *answers,
     const struct node *node)
@@ -15,7 +16,8 @@ is_offered(const struct cluster *cluster, const struct answer *answers,
 }
 
 /*
- * The key shared_login is not enough: a login is made only at the web UIs that serve.
+ * Returns whether the users of this node's web UI have sessions elsewhere. The setting
+ * shared_login is not enough, because a login is made only at the web UIs that serve.
  */
 static bool
 shares_logins(const struct cluster *cluster, const struct node *self,
@@ -28,12 +30,12 @@ shares_logins(const struct cluster *cluster, const struct node *self,
 	return false;
 }
 
+/* Says what happens to the users of this node's web UI when the node stops. */
 static void
 add_own_users(const struct cluster *cluster, const struct node *self,
     const struct answer *answers, struct text *lines)
 {
-	/* Neither counter is a number of people, and an idle user appears in neither.
-	 */
+	/* Neither counter is a number of people, and neither shows an idle user. */
 	long long requests = 0, connections = 0;
 
 	FOR_EACH (answer, answers, cluster->node_count) {
@@ -65,9 +67,11 @@ add_own_users(const struct cluster *cluster, const struct node *self,
 }
 
 /*
- * Only the active HAProxy knows who uses which web UI. Its successor begins with the
- * first web UI that serves, which is where the users are unless it was down when they
- * arrived. Behind a load balancer, neither the successor nor the time is known.
+ * Warns of users whom the move of the virtual IP sends to another web UI, although
+ * theirs keeps running. Only the active HAProxy knows who uses which web UI. Its
+ * successor begins with the first web UI that serves. The users are there already,
+ * unless that web UI was down when they arrived. Behind a load balancer, neither the
+ * successor nor the time of the move is known.
  */
 static void
 add_displaced(const struct cluster *cluster, const struct node *self,
@@ -111,7 +115,10 @@ drain_notice_users(const struct cluster *cluster, const struct node *self,
 		add_displaced(cluster, self, own, lines);
 }
 
-/* A node that is rebooting cannot report its drain, but its peers remember it. */
+/*
+ * Returns whether a node is drained. A node that is rebooting cannot report its drain,
+ * but its peers remember it.
+ */
 static bool
 is_drained(const struct cluster *cluster, const struct answer *answers,
     const struct node *node)
@@ -143,7 +150,8 @@ drain_notice_others(const struct cluster *cluster, const struct node *self,
 {
 	const struct cluster_state state = cluster_state_find(cluster, answers);
 	const size_t running = node_mask_count(state.running);
-	AUTO(text) drained = {0}; /* the running controllers that are drained */
+	/* This lists the running controllers that are drained. */
+	AUTO(text) drained = {0};
 	size_t undrained = running;
 
 	FOR_EACH_NODE (node, cluster) {

@@ -11,6 +11,7 @@
 #include "overview/cluster_state.h"
 #include "plan/applied.h"
 
+/* A wait that is shorter than this is not announced. */
 #define SILENT_MS 1000
 
 void

@@ -4,8 +4,9 @@
 #include "overview/view.h"
 
 /*
- * The active node goes last, so that it is the one that refuses and the virtual IP need
- * not move. The others go by name, on which even different cluster files agree.
+ * Returns whether the drain of `node` comes before that of `self`. The active node goes
+ * last, so that it is the one that refuses, and the virtual IP need not move. The
+ * others go by name, on which even different cluster files agree.
  */
 static bool
 goes_before(const struct cluster *cluster, const struct answer *answers,

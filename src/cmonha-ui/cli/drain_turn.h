@@ -1,7 +1,24 @@
 /*
- * Decides which of several simultaneous drains goes next. A node first claims the turn
- * at /status and then asks the others, so of two that claim it together at least one
- * sees the other, and goes back to waiting. This module does no I/O.
+ * Decides which of several simultaneous drains goes next.
+ *
+ * A drain refuses if no other proxy could take the users. That test is not enough when
+ * drains start together, as they do from Ansible or a nightly job: each node sees the
+ * others still healthy, and all step back at once. There is no lock across the nodes.
+ * Instead, a drain first claims the turn at its own /status (host/drain_intent.h), and
+ * then asks the other nodes. Of two drains that claim the turn together, at least one
+ * sees the other's claim, and goes back to waiting. The waiting drains then go in the
+ * order of their nodes' names, but the active node, which has the virtual IP, goes
+ * last.
+ *
+ * For example, cc1 is active, and drains start on cc1, cc2 and cc3 at 10:00:00. A tenth
+ * of a second later each sees the others' claims, and waits. No waiting node comes
+ * before cc2, so cc2 claims the turn again and is drained. When that command has ended,
+ * cc3 follows. Then cc1 finds no healthy proxy left, and refuses. The virtual IP has
+ * never moved.
+ *
+ * Several drains on one node take turns too, in the order of their start. A drain with
+ * --force waits for no other, but the others wait for it. This module does no I/O; the
+ * loop is wait_for_turn() in drain.c.
  */
 #ifndef CMONHA_CLI_DRAIN_TURN_H
 #define CMONHA_CLI_DRAIN_TURN_H
@@ -9,8 +26,9 @@
 #include "overview/query.h"
 
 /*
- * Returns the node for which `self` must wait, or NULL. A node that does not answer is
- * not waited for, since it does not count as a successor either.
+ * Returns the node for whose drain `self` must wait, or NULL if there is none.
+ * `answers` has each node's /status. A node that does not answer is not waited for,
+ * since it does not count as a successor either.
  */
 const struct node *drain_turn_find_ahead(const struct cluster *cluster,
     const struct answer answers[static NODES_MAX], const struct node *self);

@@ -13,17 +13,21 @@
 #include "vrrp/handover.h"
 
 /*
- * For so long after the beginning of a handover, a write request may still get its
- * reply. The rest of the time on lo is for the last answers.
+ * A write request may still get its reply for this long after a handover has begun. The
+ * rest of the address's time on lo is needed to send the errors.
  */
 #define REPLY_MS (VRRP_LINGER_SECONDS * 1000 - 500)
 /*
- * HAProxy sends a TCP keep-alive after 15 idle seconds. From a lingering address, that
- * makes the next holder reset the client, which may then repeat its job.
+ * A write request that has waited this long is answered before the handover. HAProxy
+ * sends a TCP keep-alive after 15 idle seconds. If that left from the address on lo,
+ * the next holder would reset the client, which may then repeat its job.
  */
 #define LONG_WAIT_SECONDS 10
 
-/* Wakes the watcher, and waits until keepalived has left `state`. */
+/*
+ * Wakes the watcher, and waits until keepalived has left the VRRP state `state`.
+ * Returns whether it has.
+ */
 static bool
 leave_state(const char *state)
 {
@@ -44,6 +48,7 @@ leave_state(const char *state)
 	return has_left;
 }
 
+/* Returns the name of another node once it has the virtual IP; NULL at the deadline. */
 static const char *
 wait_for_holder(const struct context *context, clock_ms_t deadline)
 {
@@ -61,7 +66,10 @@ wait_for_holder(const struct context *context, clock_ms_t deadline)
 	return name;
 }
 
-/* Answers the write requests at the virtual IPs that have no reply by `replies_end`. */
+/*
+ * Waits until `replies_end` for the replies to the write requests at the virtual IPs,
+ * and answers the rest with an error.
+ */
 static void
 answer_stranded_writes(clock_ms_t replies_end)
 {
@@ -74,7 +82,10 @@ answer_stranded_writes(clock_ms_t replies_end)
 	last_answers_to_writes("", &stranded);
 }
 
-/* Returns the node that takes the virtual IPs within `patience_ms`, or NULL. */
+/*
+ * Ends the write requests that the virtual IPs have left behind. Returns the node that
+ * takes those addresses within `patience_ms`, or NULL.
+ */
 static const char *
 complete_handover(const struct context *context, const struct vrrp_instance *instance,
     clock_ms_t replies_end, int patience_ms)
@@ -84,7 +95,10 @@ complete_handover(const struct context *context, const struct vrrp_instance *ins
 
 	if (!handover_is_holder(instance)) {
 		answer_stranded_writes(replies_end);
-		/* Otherwise further requests would arrive, and get no answer. */
+		/*
+		 * Without a successor, further requests would arrive at the address on
+		 * lo, and would get no answer.
+		 */
 		if (!holder)
 			handover_finish(instance);
 	}

@@ -38,6 +38,7 @@ proxy_takes_users(enum proxy_state state)
 	return state >= PROXY_IN;
 }
 
+/* Returns the state that the watcher has published, or PROXY_UNKNOWN. */
 static enum proxy_state
 read_verdict(const char *root)
 {

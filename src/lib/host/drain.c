@@ -8,8 +8,8 @@
 #include "base/member.h"
 
 /*
- * The file outlasts its drain, and a host that has lost its clock boots years in the
- * past. A clock that is only corrected moves by less than this.
+ * A drain counts from this long before its beginning. A clock that is only corrected
+ * moves by less, whereas a host that has lost its clock boots years in the past.
  */
 #define EARLY_SECONDS (24 * 3600)
 

@@ -8,10 +8,11 @@
 #include "base/paths.h"
 
 /*
- * A file counts only while it has a write lock, which only root can take. It is empty
- * while the command claims the turn. Otherwise it is a hole of one byte, which needs no
- * disk space. Further files have the suffixes .1, .2 and so on without a gap, and a
- * later command has a higher number than those that are still running.
+ * An intent's file counts only while it has a write lock, which only root can take. The
+ * file is empty while its command claims the turn. Otherwise it is a hole of one byte,
+ * which needs no disk space. The files of further commands have the suffixes .1, .2 and
+ * so on without a gap. A new command gets a higher number than all that are still
+ * running.
  */
 #define INTENT_FILE RUNTIME_DIRECTORY "/drain-intent"
 #define NUMBERED(root, number)                                                         \
@@ -23,7 +24,7 @@ struct entry {
 	bool is_held;
 };
 
-/* Returns false after the last file. */
+/* Reads the state of the file with that number. Returns false if there is none. */
 static bool
 read_entry(const char *root, int number, struct entry *entry)
 {
@@ -38,7 +39,10 @@ read_entry(const char *root, int number, struct entry *entry)
 	return true;
 }
 
-/* A new file is locked before others may open it, since a reader could prevent that. */
+/*
+ * The new file is locked before others may open it, because any reader could take a
+ * read lock, and so prevent the write lock.
+ */
 int
 drain_intent_open(const char *root)
 {

@@ -1,38 +1,50 @@
 /*
- * Shows at /status that the command `drain` is running on this node, so that the drains
- * of several nodes can take turns (cli/drain_turn.h). The intent is a lock on a file,
- * and therefore ends with the command, however that ends. Each command has a file of
- * its own, so that none hides another.
+ * Shows that the command `drain` is running on this node, so that simultaneous drains
+ * can take turns (cli/drain_turn.h). This announcement is called the drain's "intent".
+ * It either claims the turn or waits for it, and the health check publishes that at
+ * /status as `drain_turn`.
+ *
+ * A plain marker file would outlive a command that is killed, and would then block the
+ * drains of all nodes. So the intent is a lock on a file, which ends with the command
+ * however that ends. Each command has a file of its own, so that one command cannot
+ * hide another.
+ *
+ * For example, alice starts a drain on cc1 at 10:00:00, and bob starts one there at
+ * 10:00:01. The second command finds the first file locked, and waits. At 10:00:05
+ * alice presses Ctrl-C. The kernel releases her lock, and bob's drain goes on. If
+ * somebody runs "undrain" instead, both files are deleted, and both commands give up.
  */
 #ifndef CMONHA_HOST_DRAIN_INTENT_H
 #define CMONHA_HOST_DRAIN_INTENT_H
 
 #include <stdbool.h>
 
+/* These are the values of `drain_turn` at /status. */
 #define DRAIN_WAITING "waiting"
 #define DRAIN_CLAIMED "claimed"
 
 /*
- * Claims the turn; the caller must hold the machine's lock. Returns a descriptor whose
- * closing ends the intent, or -1 after logging a warning.
+ * Opens an intent that claims the turn. The caller must hold the machine's lock.
+ * Returns a descriptor whose closing ends the intent, or -1 after logging a warning.
+ * The other functions take that descriptor as `intent`.
  */
 int drain_intent_open(const char *root);
 
-/* Returns whether an earlier drain of this node is still under way. */
+/* Returns whether an earlier drain command is still running on this node. */
 bool drain_intent_is_behind(const char *root, int intent);
 
-/* Ends all intents of this node; the caller must hold the machine's lock. */
+/* Ends all intents of this node. The caller must hold the machine's lock. */
 void drain_intent_end_all(const char *root);
 
 /* Returns whether drain_intent_end_all() has ended this intent. */
 bool drain_intent_was_ended(int intent);
 
-/* Switches between claiming the turn and waiting for it. */
+/* Makes the intent claim the turn if `claims` is true, and otherwise wait for it. */
 void drain_intent_set(int intent, bool claims);
 
 /*
- * Returns DRAIN_CLAIMED if any drain of this node claims the turn, DRAIN_WAITING if all
- * wait for it, or NULL if none is under way.
+ * Returns DRAIN_CLAIMED if any drain command on this node claims the turn,
+ * DRAIN_WAITING if all of them wait for it, or NULL if none is running.
  */
 const char *drain_intent_read(const char *root);
 
