@@ -22,12 +22,14 @@ struct search {
 struct comparison {
 	const struct search *search;
 	const struct site_rule *rule;
-	bool is_closed;        /* hosts that no rule accepts are blocked */
-	bool opens_port;       /* a rule accepts users and names the port */
-	bool accepts_anybody;  /* a rule accepts users, perhaps on all ports */
-	bool accepts_hosts;    /* a rule accepts the hosts of `rule` */
-	bool may_accept_hosts; /* that is unknown, because of a named set */
-	bool has_counterpart;  /* the site has a rule for these hosts there */
+	bool is_closed;          /* hosts that no rule accepts are blocked */
+	bool closes_port;        /* the rule that does so names the port */
+	bool accepts_by_default; /* a rule accepts all hosts on all ports */
+	bool opens_port;         /* a rule accepts users and names the port */
+	bool accepts_anybody;    /* a rule accepts users, perhaps on all ports */
+	bool accepts_hosts;      /* a rule accepts the hosts of `rule` */
+	bool may_accept_hosts;   /* that is unknown, because of a named set */
+	bool has_counterpart;    /* the site has a rule for these hosts there */
 };
 
 /* In a chain that ends with a drop, a return for certain hosts lets them in. */
@@ -94,8 +96,13 @@ compare_blocking(struct comparison *comparison, const struct site_rule *other)
 	const struct site_rule *rule = comparison->rule;
 	bool is_default =
 	    !other->sources.text && !other->ports.text && !other->destinations.text;
+	bool blocks_all_users =
+	    !other->sources.text ||
+	    (other->sources.is_negated &&
+		site_rule_sources(other, comparison->search->cluster) == HOSTS_NODES);
 
-	comparison->is_closed |= !selects_hosts(other);
+	comparison->is_closed |= blocks_all_users;
+	comparison->closes_port |= blocks_all_users && other->ports.text;
 	/* The last rule of an allow-list is no counterpart of a ban. */
 	if (selects_hosts(rule))
 		comparison->has_counterpart |=
@@ -115,7 +122,10 @@ compare_accepting(struct comparison *comparison, const struct site_rule *other)
 		return;
 	comparison->accepts_anybody = true;
 	comparison->opens_port |= other->ports.text != NULL;
-	comparison->accepts_hosts |= includes(search, other, rule);
+	if (other->ports.text || other->sources.text)
+		comparison->accepts_hosts |= includes(search, other, rule);
+	else
+		comparison->accepts_by_default |= includes(search, other, rule);
 	comparison->may_accept_hosts |=
 	    selects_hosts(rule) &&
 	    (other->sources.is_negated || selects_by_set(rule, search->cluster) ||
@@ -143,11 +153,20 @@ compare(const struct site_rule *other, void *context)
 		compare_accepting(comparison, other);
 }
 
+/* ufw and firewalld write an accepting default as a rule, which comes after all others.
+ */
+static bool
+keeps_hosts_out(const struct comparison *found)
+{
+	return !found->accepts_hosts &&
+	       (found->closes_port || (found->is_closed && !found->accepts_by_default));
+}
+
 /* A rule for all ports may be for ssh or a backup, so any other user outweighs it. */
 static bool
 locks_out(const struct comparison *found)
 {
-	return found->is_closed && !found->accepts_hosts &&
+	return keeps_hosts_out(found) &&
 	       !(found->rule->ports.text ? found->opens_port : found->accepts_anybody);
 }
 
@@ -155,7 +174,7 @@ static bool
 lets_in(const struct comparison *found)
 {
 	return !found->has_counterpart &&
-	       (!found->is_closed || found->accepts_hosts || found->may_accept_hosts);
+	       (!keeps_hosts_out(found) || found->may_accept_hosts);
 }
 
 /* A named set of ports may lack the web UI's. */
