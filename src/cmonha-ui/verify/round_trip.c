@@ -14,7 +14,8 @@ static bool
 checks(const struct cluster *cluster, const struct node *from, const struct node *to)
 {
 	return from != to && to->roles & NODE_CONTROLLER &&
-	       service_traits(cluster, from) & (NODE_PROXY | NODE_NEEDS_LEADER);
+	       service_traits(cluster, from) &
+		   ((unsigned)NODE_PROXY | NODE_NEEDS_LEADER);
 }
 
 /*
