@@ -132,7 +132,7 @@ TEST_EACH(bytes_of_each_length_come_back, 7)
 
 #define BANNER "Permission denied (to all who use sudo: see the policy)\n1\n2\n3\n"
 
-/* Refusals, as OpenSSH 9.2, sudo 1.9 and the shells print them. */
+/* Refusals, as OpenSSH 9.2, sudo 1.9, sudo-rs 0.2 and the shells print them. */
 static const struct {
 	int status;
 	bool is_under_sudo;
@@ -158,6 +158,8 @@ static const struct {
 	"hook cluster-agent\" and \"Defaults!CMONHA_UI_TTY !requiretty\""},
     {1, false, "sudo: a password is required\n", "",
 	"without a password, which is equivalent to root"},
+    {1, false, "sudo: I'm sorry dba. I'm afraid I can't do that\n", "",
+	"hook cluster-agent\", which is equivalent to root"},
     {SUDO_UNANSWERED, false, "", "", "without a password, which is equivalent to root"},
     {SUDO_ASKS_AGAIN, false, "", "", "must accept the same one"},
     {SUDO_MISSING, false, "", "", "or install sudo"},
