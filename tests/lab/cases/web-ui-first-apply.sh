@@ -2,28 +2,14 @@
 # The first apply by an administrator whose sudo asks for a password, behind the real ufw and firewalld. Root has no ssh.
 # `make check-cluster` runs this.
 # Needs: new nodes
-# shellcheck source=cluster-common.sh
-. "$LAB_DIR/cases/cluster-common.sh"
+# shellcheck source=operator.sh
+. "$LAB_DIR/cases/operator.sh"
 
-PASSWORD='a "long" päss\word'
 INIT="sudo cmonha-ui init --force --certificate self-signed --node cc1=$LAB_NET.101,cc2=$LAB_NET.102,cc3=$LAB_NET.103"
 
-# types STATUS COMMAND [ANSWER...]: runs the command in dba's login shell on cc1, at a terminal. One prompt too many
-# gives the status 124.
-types() {
-	local status=0
-	{ [ $# -lt 3 ] || printf '%s\n' "${@:3}"; } |
-		node_exec cc1 runuser --login dba --command "python3 /opt/typed $2" >"$LAB_RUN/terminal" || status=$?
-	tr -d '\r' <"$LAB_RUN/terminal" >"$LAB_RUN/said"
-	[ "$status" = "$1" ] || wrong "$2: exit status $status, not $1: $(cat "$LAB_RUN/said")"
-	never_said "$PASSWORD"
-}
-
-set_password() { node_exec "$1" chpasswd <<<"dba:$2"; }
 prepare_node() {
-	node_exec "$1" sh -ec 'useradd -m -s /bin/bash -G sudo dba; rm -r /root/.ssh; mkdir -p /run/faillock'
-	set_password "$1" "$PASSWORD"
-	ssh_give_key "$1" dba
+	add_operator "$1"
+	node_exec "$1" mkdir -p /run/faillock
 	# With this option sudo enters PAM even under -n, as version 1.9.9 of Ubuntu 22.04 does.
 	node_exec "$1" sh -c 'echo Defaults noninteractive_auth >/etc/sudoers.d/pam'
 	# Unlike the usual stack, this one keeps the failures after a success, so that they can be counted.
@@ -35,7 +21,6 @@ prepare() {
 	quietly "$LAB" fetch ufw firewalld
 	quietly "$LAB" install --parallel "${NODES[@]}"
 	on_all prepare_node
-	"$LAB" copy "$LAB_DIR/typed" cc1:/opt/typed
 	types 73 "${INIT#sudo } --vip $LAB_VIP/24"
 	said 'run this command with sudo'
 	types 0 "$INIT --vip $LAB_VIP/24" "$PASSWORD"
