@@ -5,18 +5,18 @@
 
 #include "fake_cmon.h"
 #include "own_network.h"
-#include "role/contact.h"
+#include "role/pinger.h"
 #include "unit.h"
 
 static void
-ping_and_tend(struct contact *contact, const struct endpoint *endpoint)
+ping_and_tend(struct pinger *pinger, const struct endpoint *endpoint)
 {
 	int running;
 
-	contact_ping(contact, endpoint, 1, 0);
-	curl_multi_perform(contact->multi, &running);
+	pinger_ping(pinger, endpoint, 1, 0);
+	curl_multi_perform(pinger->multi, &running);
 	poll(NULL, 0, 100);
-	contact_tend(contact);
+	pinger_tend(pinger);
 }
 
 /* Nobody has that address. The number of the abandoned socket goes to another one. */
@@ -24,19 +24,19 @@ TEST(another_socket_is_no_sign_of_life)
 {
 	struct endpoint silent = {.port = 9501};
 	struct reply none = rpc_reply_none(REASON_NO_ANSWER);
-	struct contact contact;
+	struct pinger pinger;
 	int port = 0, other;
 
 	if (!own_network_enter_with_peer())
 		return;
 	ck_assert_ptr_null(address_parse("10.9.0.77", &silent.address));
-	contact_init(&contact, curl_multi_init());
-	ping_and_tend(&contact, &silent);
-	contact_fail(&contact, &none);
+	pinger_init(&pinger, curl_multi_init());
+	ping_and_tend(&pinger, &silent);
+	pinger_fail(&pinger, &none);
 	other = fake_cmon_listen("127.0.0.1", &port);
-	ping_and_tend(&contact, &silent);
-	ck_assert_int_eq(contact.heard_until, NEVER);
+	ping_and_tend(&pinger, &silent);
+	ck_assert_int_eq(pinger.heard_until, NEVER);
 	close(other);
-	contact_clear(&contact);
-	curl_multi_cleanup(contact.multi);
+	pinger_clear(&pinger);
+	curl_multi_cleanup(pinger.multi);
 }

@@ -1,15 +1,15 @@
 /*
- * A contact pings one controller repeatedly, however long it takes to reply. It owns
+ * A pinger pings one controller repeatedly, however long it takes to reply. It owns
  * the open pings and the outcome of the last one, and distinguishes a slow controller
  * from a host that is not responding by what TCP has acknowledged. It never decides
  * when to ping, and never waits: the caller runs the CURLM handle.
  */
-#ifndef CMONHA_ROLE_CONTACT_H
-#define CMONHA_ROLE_CONTACT_H
+#ifndef CMONHA_ROLE_PINGER_H
+#define CMONHA_ROLE_PINGER_H
 
 #include "clustercontrol/rpc.h"
 
-#define CONTACT_SOCKETS_MAX 4
+#define PINGER_SOCKETS_MAX 4
 
 /* Another socket may reuse the descriptor, but the kernel never repeats a cookie. */
 struct known_socket {
@@ -17,12 +17,12 @@ struct known_socket {
 	uint64_t cookie; /* 0 if the entry is free */
 };
 
-struct contact {
+struct pinger {
 	CURLM *multi;
 	const struct endpoint *endpoints; /* the next is tried if one refuses */
 	size_t count, at;
 	struct transfer ping, hedge;
-	struct known_socket sockets[CONTACT_SOCKETS_MAX];
+	struct known_socket sockets[PINGER_SOCKETS_MAX];
 	/* Until when TCP acknowledgements show that the host is up, or NEVER. */
 	clock_ms_t heard_until;
 
@@ -35,38 +35,37 @@ struct contact {
 	unsigned long pings, pings_ms;
 };
 
-void contact_init(struct contact *contact, CURLM *multi);
-void contact_clear(struct contact *contact);
+void pinger_init(struct pinger *pinger, CURLM *multi);
+void pinger_clear(struct pinger *pinger);
 
 /* Begins a ping, unless one is open or the last began less than `pace` ago. */
-void contact_ping(
-    struct contact *contact, const struct endpoint *endpoints, size_t count, int pace);
+void pinger_ping(
+    struct pinger *pinger, const struct endpoint *endpoints, size_t count, int pace);
 
 /* Aborts the open ping and forgets the last outcome, since the endpoints change. */
-void contact_reset(struct contact *contact);
+void pinger_reset(struct pinger *pinger);
 
 /* Aborts the open ping, and records `reply` as its outcome. */
-void contact_fail(struct contact *contact, const struct reply *reply);
+void pinger_fail(struct pinger *pinger, const struct reply *reply);
 
-enum contact_event { CONTACT_FOREIGN, CONTACT_GOES_ON, CONTACT_OUTCOME };
+enum pinger_event { PINGER_FOREIGN, PINGER_GOES_ON, PINGER_OUTCOME };
 
-/* Handles a finished transfer, which need not belong to this contact. */
-enum contact_event
-contact_finish(struct contact *contact, const struct transfer *ended);
+/* Handles a finished transfer, which need not belong to this pinger. */
+enum pinger_event pinger_finish(struct pinger *pinger, const struct transfer *ended);
 
 /*
  * Reads the TCP state, and hedges or retries the open ping. Call this after libcurl has
  * run. Returns whether the ping was retried because the host is not responding.
  */
-bool contact_tend(struct contact *contact);
+bool pinger_tend(struct pinger *pinger);
 
 /* Returns when the open ping began, or NEVER if there is none. */
-clock_ms_t contact_open_since(const struct contact *contact);
+clock_ms_t pinger_open_since(const struct pinger *pinger);
 
 /* Returns how long the last reply took, or the open ping's age if that is greater. */
-int contact_reply_ms(const struct contact *contact, clock_ms_t now);
+int pinger_reply_ms(const struct pinger *pinger, clock_ms_t now);
 
 /* Returns whether the controller closes its connection after each reply. */
-bool contact_closes(const struct contact *contact);
+bool pinger_closes(const struct pinger *pinger);
 
 #endif
