@@ -34,7 +34,7 @@ check_backwards(json_t *root, const struct reply *reply)
 {
 	json_t *controllers = json_object_get(root, "controllers");
 	json_t *reversed = json_array();
-	struct listing other;
+	struct s9s_result other;
 	json_t *row;
 	char *text;
 	size_t i;
@@ -55,13 +55,13 @@ int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	json_t *root = rpc_reply_load((const char *)data, size);
-	struct listing listing;
+	struct s9s_result result;
 
-	s9s_parse(&config, (const char *)data, size, &listing);
-	check(&listing.reply);
-	assert(root || listing.reply.reason == REASON_MALFORMED);
+	s9s_parse(&config, (const char *)data, size, &result);
+	check(&result.reply);
+	assert(root || result.reply.reason == REASON_MALFORMED);
 	if (json_is_array(json_object_get(root, "controllers")))
-		check_backwards(root, &listing.reply);
+		check_backwards(root, &result.reply);
 	json_decref(root);
 	return 0;
 }

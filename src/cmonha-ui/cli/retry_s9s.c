@@ -8,7 +8,7 @@ int
 command_retry_s9s(const struct arguments *arguments)
 {
 	AUTO_FREE struct config *config = NULL;
-	struct listing listing;
+	struct s9s_result result;
 
 	(void)arguments;
 	if (geteuid() != 0) {
@@ -22,14 +22,14 @@ command_retry_s9s(const struct arguments *arguments)
 		return EX_CONFIG;
 	}
 	if (s9s_poller_ask_once(
-		config, s9s_poller_find_demand(config), true, &listing)) {
+		config, s9s_poller_find_demand(config), true, &result)) {
 		puts(
-		    listing.is_withheld
+		    result.is_withheld
 			? "This node is a follower, and will try its password when it leads."
 			: "CMON has accepted the login of s9s.");
 		return 0;
 	}
 	log_warnx("the login of s9s was not accepted: %s",
-	    listing.has_list ? "no leader has answered" : listing.reply.detail);
+	    result.has_list ? "no leader has answered" : result.reply.detail);
 	return 1;
 }

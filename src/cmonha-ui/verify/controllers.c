@@ -49,29 +49,29 @@ verify_controllers(struct verification *verification)
 }
 
 static bool
-is_listed_leader(const struct listing *listing, const struct node *node)
+is_listed_leader(const struct s9s_result *result, const struct node *node)
 {
 	struct address address;
 
-	return (!address_parse(listing->leader_address, &address) &&
+	return (!address_parse(result->leader_address, &address) &&
 		   address_equal(&address, &node->address)) ||
-	       streq(listing->leader_name, ADDRESS_TEXT(&node->address)) ||
-	       s9s_name_fits(listing->leader_name, node->name);
+	       streq(result->leader_name, ADDRESS_TEXT(&node->address)) ||
+	       s9s_name_fits(result->leader_name, node->name);
 }
 
 void
-verify_judge_s9s(struct verification *verification, const struct listing *listing)
+verify_judge_s9s(struct verification *verification, const struct s9s_result *result)
 {
 	const struct cluster *cluster = verification->cluster;
 	const char *leader =
-	    *listing->leader_name ? listing->leader_name : listing->leader_address;
+	    *result->leader_name ? result->leader_name : result->leader_address;
 	AUTO(text) claimants = {0};
 	bool agrees = true;
 
-	if (!listing->has_list) {
+	if (!result->has_list) {
 		finding_add(verification->findings, "untried", NULL,
 		    "s9s could not be compared with the checks (%s)",
-		    listing->reply.detail);
+		    result->reply.detail);
 		return;
 	}
 	FOR_EACH_NODE (node, cluster) {
@@ -85,7 +85,7 @@ verify_judge_s9s(struct verification *verification, const struct listing *listin
 			continue;
 		if (claims)
 			text_add_item(&claimants, node->name);
-		agrees &= claims == is_listed_leader(listing, node);
+		agrees &= claims == is_listed_leader(result, node);
 	}
 	if (!agrees)
 		finding_add(verification->findings, "s9s-differs", NULL,
@@ -131,7 +131,7 @@ verify_s9s(struct verification *verification)
 	AUTO_FREE struct config *config = NULL;
 	struct list_demand demand;
 	const json_t *status;
-	struct listing listing;
+	struct s9s_result result;
 
 	if (geteuid() != 0 || !s9s_is_installed())
 		return;
@@ -143,8 +143,8 @@ verify_s9s(struct verification *verification)
 		.status;
 	demand = s9s_poller_find_demand(config);
 	demand.spares_password = leads_elsewhere(verification, status);
-	s9s_poller_ask_once(config, demand, false, &listing);
-	verify_judge_s9s(verification, &listing);
+	s9s_poller_ask_once(config, demand, false, &result);
+	verify_judge_s9s(verification, &result);
 	if (member_is_true(status, "s9s.needed") &&
 	    member_is(status, "controller.mode", mode_name(MODE_HA)))
 		recommend_account(verification, config);

@@ -36,7 +36,7 @@ quorum_note_reply(struct peer_state *peer, const struct reply *reply, clock_ms_t
 }
 
 void
-quorum_note_listing(struct peer_state *peer, clock_ms_t listed, clock_ms_t now)
+quorum_note_s9s_result(struct peer_state *peer, clock_ms_t listed, clock_ms_t now)
 {
 	bool goes_on = peer->is_listed && now < peer->claims_until;
 

@@ -18,7 +18,7 @@ void quorum_note_reply(struct peer_state *peer, const struct reply *reply,
     clock_ms_t asked, clock_ms_t now, int pace);
 
 /* Its check has told when s9s last listed it as the leader; NEVER: it does not now. */
-void quorum_note_listing(struct peer_state *peer, clock_ms_t listed, clock_ms_t now);
+void quorum_note_s9s_result(struct peer_state *peer, clock_ms_t listed, clock_ms_t now);
 
 /* The ping has ended without a reply that counts. */
 void quorum_note_failure(struct peer_state *peer, enum reason reason);

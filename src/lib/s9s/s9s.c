@@ -165,14 +165,14 @@ parse_own_row(const struct search *search, bool redirected, struct reply *reply)
 }
 
 static void
-parse_list(const struct config *config, json_t *root, struct listing *listing)
+parse_list(const struct config *config, json_t *root, struct s9s_result *result)
 {
 	json_t *controllers = member(root, "controllers");
-	struct reply *reply = &listing->reply;
+	struct reply *reply = &result->reply;
 	struct search search = {.config = config};
 
-	listing->has_list = json_is_array(controllers) || json_is_object(controllers);
-	if (!listing->has_list)
+	result->has_list = json_is_array(controllers) || json_is_object(controllers);
+	if (!result->has_list)
 		rpc_reply_set_detail(
 		    reply, "", "no list of controllers in the output of s9s");
 	else if (match_rows(&search, controllers) == 0)
@@ -183,24 +183,23 @@ parse_list(const struct config *config, json_t *root, struct listing *listing)
 	reply->shows_ha |= search.leaders > 0;
 	if (search.leaders == 1) {
 		rpc_reply_copy_word(
-		    listing->leader_name, field(search.leader, "hostname"));
-		rpc_reply_copy_word(
-		    listing->leader_address, field(search.leader, "ip"));
+		    result->leader_name, field(search.leader, "hostname"));
+		rpc_reply_copy_word(result->leader_address, field(search.leader, "ip"));
 	}
 }
 
 void
 s9s_parse(const struct config *config, const char *bytes, size_t length,
-    struct listing *listing)
+    struct s9s_result *result)
 {
 	json_auto_t *root = rpc_reply_load(bytes, length);
 
-	*listing = (struct listing){.reply = rpc_reply_none(REASON_MALFORMED)};
+	*result = (struct s9s_result){.reply = rpc_reply_none(REASON_MALFORMED)};
 	if (!root)
 		rpc_reply_set_detail(
-		    &listing->reply, "", "the output of s9s is not a JSON object");
-	else if (!rpc_reply_is_error(root, &listing->reply))
-		parse_list(config, root, listing);
+		    &result->reply, "", "the output of s9s is not a JSON object");
+	else if (!rpc_reply_is_error(root, &result->reply))
+		parse_list(config, root, result);
 }
 
 bool
@@ -307,12 +306,12 @@ s9s_query(const struct config *config, const struct s9s_call *call, struct s9s_r
 	size_t length = result.end == PROCESS_EXITED ? result.output.length : 0;
 	json_auto_t *printed = rpc_reply_load(output, length);
 
-	s9s_parse(config, output, length, &run->listing);
+	s9s_parse(config, output, length, &run->result);
 	run->end = result.end == PROCESS_TIMED_OUT ? S9S_TIMED_OUT
 						   : judge_reply(printed, call, took);
 	rpc_reply_copy_word(run->controller_id, member_text(printed, "controller_id"));
-	if (!run->listing.has_list)
-		explain_failure(&result, printed, &run->listing.reply);
-	run->listing.asked = asked;
-	run->listing.expires = asked + 2 * took + LIST_LIFE_MS;
+	if (!run->result.has_list)
+		explain_failure(&result, printed, &run->result.reply);
+	run->result.asked = asked;
+	run->result.expires = asked + 2 * took + LIST_LIFE_MS;
 }

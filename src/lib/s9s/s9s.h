@@ -6,11 +6,11 @@
 #ifndef CMONHA_S9S_S9S_H
 #define CMONHA_S9S_S9S_H
 
-#include "s9s/listing.h"
+#include "s9s/s9s_result.h"
 
 /* What the printed JSON says of this node, and who leads. Pure; sets no times. */
 void s9s_parse(const struct config *config, const char *bytes, size_t length,
-    struct listing *listing);
+    struct s9s_result *result);
 
 /* Whether a host name in the list can mean that name; either may have a domain. */
 bool s9s_name_fits(const char *listed, const char *name);
@@ -38,7 +38,7 @@ enum s9s_end {
 };
 
 struct s9s_run {
-	struct listing listing;
+	struct s9s_result result;
 	enum s9s_end end;
 	char controller_id[WORD_MAX]; /* in the last reply; or "" */
 };

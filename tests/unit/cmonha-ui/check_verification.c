@@ -3,7 +3,7 @@
  * pools.
  */
 #include "base/member.h"
-#include "s9s/listing.h"
+#include "s9s/s9s_result.h"
 #include "reported.h"
 #include "scratch.h"
 #include "stand_in.h"
@@ -237,22 +237,22 @@ TEST(a_long_round_trip_replaces_the_remedies_of_its_symptoms)
 
 TEST(s9s_is_compared_with_the_checks)
 {
-	struct listing listing = {.has_list = true, .leader_name = "cc1.example.net"};
+	struct s9s_result result = {.has_list = true, .leader_name = "cc1.example.net"};
 
 	answer(0, "{\"claim\": \"leader\"}");
 	answer(1, "{\"claim\": \"follower\"}");
-	verify_judge_s9s(&verification, &listing);
+	verify_judge_s9s(&verification, &result);
 	expect("");
 	ck_assert_str_eq(json_string_value(json_array_get(verification.seen, 0)),
 	    "s9s agrees that cc1 leads");
-	strcpy(listing.leader_name, "cc10");
-	verify_judge_s9s(&verification, &listing);
+	strcpy(result.leader_name, "cc10");
+	verify_judge_s9s(&verification, &result);
 	expect("s9s lists cc10 as the leader, but the checks have found cc1\n");
-	strcpy(listing.leader_name, "");
-	verify_judge_s9s(&verification, &listing);
+	strcpy(result.leader_name, "");
+	verify_judge_s9s(&verification, &result);
 	expect("s9s lists nobody as the leader, but the checks have found cc1\n");
 	strcpy(reported_cluster->nodes[0].name, "cc1.example.net");
-	strcpy(listing.leader_name, "cc1");
-	verify_judge_s9s(&verification, &listing);
+	strcpy(result.leader_name, "cc1");
+	verify_judge_s9s(&verification, &result);
 	expect("");
 }

@@ -8,7 +8,7 @@
 
 #include "clustercontrol/timing.h"
 #include "role/mode.h"
-#include "s9s/listing.h"
+#include "s9s/s9s_result.h"
 #include "probed.h"
 #include "scratch.h"
 #include "stand_in.h"
@@ -228,14 +228,14 @@ static const struct {
 
 TEST_EACH(only_an_empty_list_confirms_a_pool, COUNT_OF(lists))
 {
-	struct listing listing = {.reply = rpc_reply_none(lists[_i].listed),
+	struct s9s_result result = {.reply = rpc_reply_none(lists[_i].listed),
 	    .asked = clock_now(),
 	    .expires = INT64_MAX};
 
 	stand_in_begin();
 	stand_in_program("s9s", "exit 1");
 	config->is_resident = true;
-	listing_write(config, &listing);
+	s9s_result_write(config, &result);
 	config->cluster.source = SOURCE_AUTO;
 	config->cluster.show = SHOW_AUTO;
 	fake_cmon_reply_json(&own, OK(", \"pool_id\": \"p\""));
@@ -249,7 +249,7 @@ TEST_EACH(only_an_empty_list_confirms_a_pool, COUNT_OF(lists))
 
 TEST_EACH(a_list_lasts_longer_when_the_controller_becomes_slow, 2)
 {
-	struct listing listing = {.reply = {ROLE_FOLLOWER, REASON_FOLLOWER},
+	struct s9s_result result = {.reply = {ROLE_FOLLOWER, REASON_FOLLOWER},
 	    .asked = clock_now() - LIST_LIFE_MS - 100,
 	    .expires = clock_now()};
 
@@ -259,7 +259,7 @@ TEST_EACH(a_list_lasts_longer_when_the_controller_becomes_slow, 2)
 	config->cluster.source = SOURCE_AUTO;
 	fake_cmon_reply_json(&own, OK(""));
 	own.delay = _i ? 2000 : 0;
-	listing_write(config, &listing);
+	s9s_result_write(config, &result);
 	run_round_for(PATIENCE);
 	ck_assert_int_eq(verdict.role, _i ? ROLE_FOLLOWER : ROLE_UNKNOWN);
 	ck_assert(verdict.lacks_list == !_i);
@@ -268,11 +268,11 @@ TEST_EACH(a_list_lasts_longer_when_the_controller_becomes_slow, 2)
 static void
 publish(bool is_withheld, bool was_believed)
 {
-	struct listing listing = listing_none("refused");
+	struct s9s_result result = s9s_result_none("refused");
 
-	listing.is_withheld = is_withheld;
-	listing.was_believed = was_believed;
-	listing_write(config, &listing);
+	result.is_withheld = is_withheld;
+	result.was_believed = was_believed;
+	s9s_result_write(config, &result);
 }
 
 static void
@@ -325,13 +325,13 @@ interrupt(enum interruption interruption)
 
 TEST_EACH(a_refused_leader_stays_until_it_is_interrupted, INTERRUPTIONS)
 {
-	struct listing listing = {.reply = {ROLE_LEADER, REASON_LEADER},
+	struct s9s_result result = {.reply = {ROLE_LEADER, REASON_LEADER},
 	    .has_list = true,
 	    .asked = clock_now() - 2 * LIST_LIFE_MS,
 	    .expires = clock_now() + PEER_CHECK_MS};
 
 	begin_without_roles();
-	listing_write(config, &listing);
+	s9s_result_write(config, &result);
 	run_round();
 	publish(true, true);
 	run_rounds_for(2 * LISTED_PACE_MS);

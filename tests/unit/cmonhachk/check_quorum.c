@@ -189,7 +189,7 @@ replay(const struct event *events, struct peer_state *peer)
 		else if (event->kind == FAIL)
 			quorum_note_failure(peer, event->reason);
 		else if (event->kind == LIST)
-			quorum_note_listing(peer, event->asked, event->at);
+			quorum_note_s9s_result(peer, event->asked, event->at);
 	}
 }
 

@@ -156,11 +156,11 @@ TEST_EACH(recordings_are_parsed, COUNT_OF(recordings))
 	struct config *config =
 	    make_config(recordings[_i].address, recordings[_i].host_name);
 	struct text output = {0};
-	struct listing listing;
+	struct s9s_result result;
 
 	read_recording(recordings[_i].recording, &output);
-	s9s_parse(config, output.data, output.length, &listing);
-	expect(&listing.reply, recordings[_i].role, recordings[_i].reason);
+	s9s_parse(config, output.data, output.length, &result);
+	expect(&result.reply, recordings[_i].role, recordings[_i].reason);
 	text_free(&output);
 	free(config);
 }
@@ -168,10 +168,10 @@ TEST_EACH(recordings_are_parsed, COUNT_OF(recordings))
 TEST_EACH(other_output_is_parsed, COUNT_OF(outputs))
 {
 	struct config *config = make_config("10.0.0.1", "n1");
-	struct listing listing;
+	struct s9s_result result;
 
-	s9s_parse(config, outputs[_i].output, strlen(outputs[_i].output), &listing);
-	expect(&listing.reply, outputs[_i].role, outputs[_i].reason);
+	s9s_parse(config, outputs[_i].output, strlen(outputs[_i].output), &result);
+	expect(&result.reply, outputs[_i].role, outputs[_i].reason);
 	free(config);
 }
 
@@ -179,14 +179,14 @@ TEST(local_addresses_count)
 {
 	struct config *config = make_config("", "a");
 	struct text output = {0};
-	struct listing listing;
+	struct s9s_result result;
 
 	config->local.count = 1;
 	ck_assert_ptr_null(
 	    address_parse("10.0.0.101", &config->local.at[0].prefix.address));
 	read_recording("three-by-hostname", &output);
-	s9s_parse(config, output.data, output.length, &listing);
-	expect(&listing.reply, ROLE_FOLLOWER, REASON_FOLLOWER);
+	s9s_parse(config, output.data, output.length, &result);
+	expect(&result.reply, ROLE_FOLLOWER, REASON_FOLLOWER);
 	text_free(&output);
 	free(config);
 }
@@ -222,7 +222,7 @@ query_client(int milliseconds, bool is_installed)
 	call.milliseconds = milliseconds;
 	s9s_query(config, &call, &run);
 	free(config);
-	return run.listing.reply;
+	return run.result.reply;
 }
 
 #define REPLY(status, number)                                                          \

@@ -1,7 +1,7 @@
 /*
  * The result of s9s reaches the check although its file cannot be replaced or read.
  */
-#include "s9s/listing.h"
+#include "s9s/s9s_result.h"
 
 #include "clustercontrol/timing.h"
 #include "descriptors.h"
@@ -19,19 +19,19 @@ begin(void)
 static void
 publish(const char *detail, clock_ms_t expires)
 {
-	struct listing listing = listing_none(detail);
+	struct s9s_result result = s9s_result_none(detail);
 
-	listing.expires = expires;
-	listing_write(&config, &listing);
+	result.expires = expires;
+	s9s_result_write(&config, &result);
 }
 
 static clock_ms_t
 read_expiry(void)
 {
-	struct listing listing;
+	struct s9s_result result;
 
-	listing_read(&config, &listing);
-	return listing.expires;
+	s9s_result_read(&config, &result);
+	return result.expires;
 }
 
 TEST_CASE(all)
@@ -42,13 +42,13 @@ TEST_CASE(all)
 
 TEST(results_need_no_new_file)
 {
-	listing_reserve(scratch);
+	s9s_result_reserve(scratch);
 	ck_assert_int_eq(read_expiry(), NEVER);
 	scratch_disk_fails = true;
 	publish("a result that is longer than the next", 1000);
 	ck_assert_int_eq(read_expiry(), 1000);
 	publish("", 2000);
-	listing_reserve(scratch);
+	s9s_result_reserve(scratch);
 	ck_assert_int_eq(read_expiry(), 2000);
 }
 

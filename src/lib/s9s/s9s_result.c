@@ -1,4 +1,4 @@
-#include "s9s/listing.h"
+#include "s9s/s9s_result.h"
 
 #include <fcntl.h>
 #include <pthread.h>
@@ -10,7 +10,7 @@
 #include "base/member.h"
 #include "clustercontrol/timing.h"
 
-#define LISTING_FILE RUNTIME_DIRECTORY "/s9s.json"
+#define RESULT_FILE RUNTIME_DIRECTORY "/s9s.json"
 
 #define NOTHING_LISTED                                                                 \
 	{                                                                              \
@@ -18,17 +18,17 @@
 	}
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
-static struct listing in_memory = NOTHING_LISTED;
+static struct s9s_result in_memory = NOTHING_LISTED;
 
-struct listing
-listing_none(const char *detail)
+struct s9s_result
+s9s_result_none(const char *detail)
 {
-	struct listing listing = {.reply = rpc_reply_none(REASON_S9S_FAILED),
+	struct s9s_result result = {.reply = rpc_reply_none(REASON_S9S_FAILED),
 	    .asked = clock_now(),
 	    .expires = clock_now() + LIST_LIFE_MS};
 
-	rpc_reply_set_detail(&listing.reply, "", detail);
-	return listing;
+	rpc_reply_set_detail(&result.reply, "", detail);
+	return result;
 }
 
 static void
@@ -48,7 +48,7 @@ read_reply(const json_t *object, struct reply *reply)
 }
 
 int64_t
-listing_find_refusal(const char *root)
+s9s_result_find_refusal(const char *root)
 {
 	struct stat file;
 
@@ -59,49 +59,49 @@ listing_find_refusal(const char *root)
 }
 
 /*
- * If the file cannot be read, or is just being overwritten, `listing` keeps the last
+ * If the file cannot be read, or is just being overwritten, `result` keeps the last
  * result, which expires as usual.
  */
 static void
-read_file(const char *root, struct listing *listing)
+read_file(const char *root, struct s9s_result *result)
 {
-	json_auto_t *object = members_read(BELOW(root, LISTING_FILE));
+	json_auto_t *object = members_read(BELOW(root, RESULT_FILE));
 
-	if (!object && !file_exists(BELOW(root, LISTING_FILE)))
-		*listing = (struct listing)NOTHING_LISTED;
+	if (!object && !file_exists(BELOW(root, RESULT_FILE)))
+		*result = (struct s9s_result)NOTHING_LISTED;
 	/*
-	 * The refusal is read after the listing, so that a login is seen either as
+	 * The refusal is read after the result, so that a login is seen either as
 	 * running or as refused.
 	 */
-	listing->refused_at = listing_find_refusal(root);
+	result->refused_at = s9s_result_find_refusal(root);
 	if (!object)
 		return;
-	read_reply(object, &listing->reply);
-	listing->has_list = member_is_true(object, "has_list");
-	listing->is_withheld = member_is_true(object, "is_withheld");
-	listing->was_believed = member_is_true(object, "was_believed");
-	rpc_reply_copy_word(listing->leader_name, member_text(object, "leader_name"));
+	read_reply(object, &result->reply);
+	result->has_list = member_is_true(object, "has_list");
+	result->is_withheld = member_is_true(object, "is_withheld");
+	result->was_believed = member_is_true(object, "was_believed");
+	rpc_reply_copy_word(result->leader_name, member_text(object, "leader_name"));
 	rpc_reply_copy_word(
-	    listing->leader_address, member_text(object, "leader_address"));
-	listing->asked = member_integer(object, "asked");
-	listing->expires = member_integer(object, "expires");
-	listing->running_until = member_integer(object, "running_until");
+	    result->leader_address, member_text(object, "leader_address"));
+	result->asked = member_integer(object, "asked");
+	result->expires = member_integer(object, "expires");
+	result->running_until = member_integer(object, "running_until");
 }
 
 void
-listing_read(const struct config *config, struct listing *listing)
+s9s_result_read(const struct config *config, struct s9s_result *result)
 {
 	pthread_mutex_lock(&mutex);
 	if (config->root_lists)
 		read_file(config->root, &in_memory);
-	*listing = in_memory;
+	*result = in_memory;
 	pthread_mutex_unlock(&mutex);
 }
 
 void
-listing_reserve(const char *root)
+s9s_result_reserve(const char *root)
 {
-	const char *path = BELOW(root, LISTING_FILE);
+	const char *path = BELOW(root, RESULT_FILE);
 	AUTO_CLOSE int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
 
 	if (fd < 0 && errno == EEXIST)
@@ -131,9 +131,9 @@ overwrite_file(const char *path, const json_t *object)
 }
 
 static void
-write_file(const char *root, const struct listing *listing)
+write_file(const char *root, const struct s9s_result *result)
 {
-	const struct reply *reply = &listing->reply;
+	const struct reply *reply = &result->reply;
 	json_auto_t *object = json_object();
 
 	member_set_string(object, "reason", reason_name(reply->reason));
@@ -141,26 +141,26 @@ write_file(const char *root, const struct listing *listing)
 	member_set_string(object, "word", reply->word);
 	member_set_bool(object, "is_from_cmon", reply->is_from_cmon);
 	member_set_bool(object, "shows_ha", reply->shows_ha);
-	member_set_bool(object, "has_list", listing->has_list);
-	member_set_bool(object, "is_withheld", listing->is_withheld);
-	member_set_bool(object, "was_believed", listing->was_believed);
-	member_set_string(object, "leader_name", listing->leader_name);
-	member_set_string(object, "leader_address", listing->leader_address);
-	member_set_integer(object, "asked", listing->asked);
-	member_set_integer(object, "expires", listing->expires);
-	member_set_integer(object, "running_until", listing->running_until);
-	if (members_write(BELOW(root, LISTING_FILE), object) < 0)
-		overwrite_file(BELOW(root, LISTING_FILE), object);
+	member_set_bool(object, "has_list", result->has_list);
+	member_set_bool(object, "is_withheld", result->is_withheld);
+	member_set_bool(object, "was_believed", result->was_believed);
+	member_set_string(object, "leader_name", result->leader_name);
+	member_set_string(object, "leader_address", result->leader_address);
+	member_set_integer(object, "asked", result->asked);
+	member_set_integer(object, "expires", result->expires);
+	member_set_integer(object, "running_until", result->running_until);
+	if (members_write(BELOW(root, RESULT_FILE), object) < 0)
+		overwrite_file(BELOW(root, RESULT_FILE), object);
 }
 
 void
-listing_write(const struct config *config, const struct listing *listing)
+s9s_result_write(const struct config *config, const struct s9s_result *result)
 {
 	if (config->root_lists) {
-		write_file(config->root, listing);
+		write_file(config->root, result);
 		return;
 	}
 	pthread_mutex_lock(&mutex);
-	in_memory = *listing;
+	in_memory = *result;
 	pthread_mutex_unlock(&mutex);
 }

@@ -4,8 +4,8 @@
  * file. Elsewhere it is a thread of the check, and the result stays in memory. The
  * result contains no password.
  */
-#ifndef CMONHA_S9S_LISTING_H
-#define CMONHA_S9S_LISTING_H
+#ifndef CMONHA_S9S_S9S_RESULT_H
+#define CMONHA_S9S_S9S_RESULT_H
 
 #include "base/paths.h"
 #include "clustercontrol/config.h"
@@ -25,7 +25,7 @@
 #define ACCEPTED_NAME "/s9s-accepted"
 
 /* Times are those of clock_now(), which all processes of a boot share. */
-struct listing {
+struct s9s_result {
 	struct reply reply; /* what the list says about this node */
 	bool has_list;      /* if this is false, `reply` says why */
 	/*
@@ -46,18 +46,18 @@ struct listing {
  * Makes a result that stands for a missing list as of now. The detail says why it is
  * missing.
  */
-struct listing listing_none(const char *detail);
+struct s9s_result s9s_result_none(const char *detail);
 
-void listing_read(const struct config *config, struct listing *listing);
-void listing_write(const struct config *config, const struct listing *listing);
+void s9s_result_read(const struct config *config, struct s9s_result *result);
+void s9s_result_write(const struct config *config, const struct s9s_result *result);
 
 /*
  * Creates the file without a result unless it exists, since /run may be full by the
  * time that s9s is first needed.
  */
-void listing_reserve(const char *root);
+void s9s_result_reserve(const char *root);
 
 /* Returns the date of the file REFUSAL_NAME, in the format of `refused_at`. */
-int64_t listing_find_refusal(const char *root);
+int64_t s9s_result_find_refusal(const char *root);
 
 #endif
