@@ -59,8 +59,8 @@ s9s_result_find_refusal(const char *root)
 }
 
 /*
- * If the file cannot be read, or is just being overwritten, `result` keeps the last
- * result, which expires as usual.
+ * Reads the published result. If the file cannot be read, or is just being overwritten,
+ * `result` keeps its last contents, which expire as usual.
  */
 static void
 read_file(const char *root, struct s9s_result *result)
@@ -111,8 +111,9 @@ s9s_result_reserve(const char *root)
 }
 
 /*
- * This needs no free space, because a result fits into the page that the file has.
- * Spaces cover the rest of a longer result, so that a single write does it all.
+ * Writes a result in place, for when the file system is full. That needs no free space,
+ * because a result fits into the page that the file already has. Spaces cover the rest
+ * of a longer result, so that a single write does it all.
  */
 static void
 overwrite_file(const char *path, const json_t *object)
