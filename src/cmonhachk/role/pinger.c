@@ -5,7 +5,10 @@
 
 #include "clustercontrol/timing.h"
 
-/* Before this age, a request with no unacknowledged data may not be sent yet. */
+/*
+ * TCP's state is read only once a ping has this age. Before that, the request may not
+ * have been sent, and would look as if it were acknowledged.
+ */
 #define SENT_MS 50
 
 void
@@ -25,7 +28,7 @@ pinger_clear(struct pinger *pinger)
 	transfer_clear(&pinger->hedge);
 }
 
-/* Returns 0 if `fd` is not a socket. */
+/* Returns the number by which the kernel identifies a socket, or 0 if `fd` is none. */
 static uint64_t
 cookie_of(int fd)
 {
@@ -43,8 +46,8 @@ is_open(const struct known_socket *known)
 }
 
 /*
- * libcurl reports neither the socket of a running transfer nor every socket that it
- * closes.
+ * Remembers a socket that libcurl has just opened. libcurl reports neither the socket
+ * of a running transfer nor every socket that it closes, so the pinger keeps a list.
  */
 static int
 note_socket(void *context, curl_socket_t opened, curlsocktype purpose)
@@ -102,6 +105,7 @@ pinger_reset(struct pinger *pinger)
 	pinger->asked = pinger->ended = NEVER;
 }
 
+/* Ends the open pings, and records the outcome of the one that began at `asked`. */
 static void
 conclude(struct pinger *pinger, const struct reply *reply, clock_ms_t asked)
 {
@@ -146,7 +150,10 @@ pinger_finish(struct pinger *pinger, const struct transfer *ended)
 	return PINGER_OUTCOME;
 }
 
-/* Returns whether there is a connection at all. */
+/*
+ * Extends `heard_until` by the last acknowledgement on any of the pinger's sockets.
+ * Returns whether any of them is connected.
+ */
 static bool
 listen_to_tcp(struct pinger *pinger, clock_ms_t now)
 {
@@ -204,7 +211,7 @@ pinger_reply_ms(const struct pinger *pinger, clock_ms_t now)
 	return MAX(pinger->took, open);
 }
 
-/* The first reply needs a new connection in any case. */
+/* One new connection proves nothing, because the first ping always needs one. */
 bool
 pinger_closes(const struct pinger *pinger)
 {

@@ -1,9 +1,27 @@
 /*
- * The other controllers: what is remembered of their replies, and whether a controller
- * that says leader is to be believed in view of them. Pure: the pings are peers.h's.
+ * Decides whether to believe this node's controller when it says that it is the leader.
  *
- * A claim to lead dates from the request that it answers, since nobody knows when a
- * slow controller has decided on its reply.
+ * Its word alone is not enough. A leader that is cut off goes on saying so for a while,
+ * although the others have elected a successor, and users would then work on outdated
+ * data. So a claim is believed only while this node reaches a majority of the
+ * controllers, itself included, and no other controller (a "peer") contradicts it:
+ *
+ *  - A peer counts towards the majority while its last reply is valid and its host is
+ *    heard. A silent host stops counting after 1 s, after 1.25 s during a slow reply,
+ *    and after 2.4 s if its controller closes each connection.
+ *  - A peer's claim to lead ends ours if it is newer. An older claim may be a deposed
+ *    leader's last word, and counts only if the peer keeps repeating it. A claim dates
+ *    from the request that it answers, since nobody knows when a slow controller has
+ *    decided on its reply.
+ *
+ * For example, the leader cc1 is cut off at 10:00:00, and its controller still replies
+ * "leader". By 10:00:01 neither cc2 nor cc3 counts any more, so the verdict on cc1 is
+ * "no-quorum". At 10:00:06 cc2 is elected. It reaches cc3, and is believed. Had cc2 and
+ * cc3 only been slow to reply, their kernels would have kept acknowledging the pings
+ * (pinger.h), and cc1 would have remained the leader.
+ *
+ * The setting `quorum` can turn off the need for a majority. The module does no I/O.
+ * peers.h sends the pings, and reports them here.
  */
 #ifndef CMONHA_ROLE_QUORUM_H
 #define CMONHA_ROLE_QUORUM_H
