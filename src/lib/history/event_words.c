@@ -3,7 +3,10 @@
 #include "base/clock.h"
 #include "base/member.h"
 
-/* A sentence begins with the name of the event's node, if it has one. */
+/*
+ * Each kind has its name in JSON, and the words that follow the name of the event's
+ * node in a sentence.
+ */
 static const struct wording {
 	const char *name, *words;
 } kinds[] = {
@@ -27,7 +30,7 @@ static const struct wording {
 	"this day has too many records, and some of the later ones are not kept"},
 };
 
-/* The causes stand in the order of their bits. */
+/* The rows are in the order of the bits of enum outage_cause. */
 static const struct wording causes[] = {
     {"down", "nodes were down"},
     {"no-holder", "no node had the virtual IP"},
