@@ -10,8 +10,9 @@
  * result also says how much it proves, and the first of these rules that applies
  * decides:
  *
- *  1. If a request passes although the holder's watcher reports a defect, the result is
- *     "disputed". That is shown as unknown, with a warning.
+ *  1. If a request passes although the holder reports a defect of its own
+ *     (failover/impairment.h), the result is "disputed". That is shown as unknown, with
+ *     a warning.
  *  2. If the request of a node other than the holder passes, users are served.
  *  3. If only the holder passes, users are served unless another node fails. In that
  *     case the result is disputed, because a firewall may block only the nodes, or the

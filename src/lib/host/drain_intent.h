@@ -9,10 +9,11 @@
  * however that ends. Each command has a file of its own, so that one command cannot
  * hide another.
  *
- * For example, alice starts a drain on cc1 at 10:00:00, and bob starts one there at
- * 10:00:01. The second command finds the first file locked, and waits. At 10:00:05
- * alice presses Ctrl-C. The kernel releases her lock, and bob's drain goes on. If
- * somebody runs "undrain" instead, both files are deleted, and both commands give up.
+ * For example, an administrator starts a drain on cc1 at 10:00:00, and a nightly job
+ * starts another there at 10:00:01. The second command finds the first file locked, and
+ * waits. At 10:00:05 the administrator presses Ctrl-C. The kernel releases that lock,
+ * and the job's drain goes on. If somebody runs "undrain" instead, both files are
+ * deleted, and both commands give up.
  */
 #ifndef CMONHA_HOST_DRAIN_INTENT_H
 #define CMONHA_HOST_DRAIN_INTENT_H

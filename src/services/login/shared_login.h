@@ -9,20 +9,22 @@
  * sessions of two users. So the browser makes one request, and gets one cookie that is
  * only ever replaced whole: sid=~cc1:SESSION~cc2:SESSION (cluster/session_cookie.h).
  *
- * browser --> HAProxy --> login service --> HAProxy --> each node's web UI
- *                (login.sock)     (PORT-nodes.sock)
+ *   browser --> HAProxy -- login.sock --> login service
+ *                                              |
+ *   each node's web UI <-- HAProxy <-- PORT-nodes.sock
  *
  * conf/haproxy/login-request.cfg recognizes a login. login-backend.cfg adds headers
  * with the task, the user's node, and the nodes that are up. The service reads no file
  * and has no network, so its own requests go back through HAProxy. Each request gets a
  * process, and nothing is kept from one request to the next.
  *
- * For example, alice logs in at 09:00, and her browser has last used cc1:
+ * For example, a user logs in at 09:00, with a browser that has last used cc1:
  *
  *  1. A request without the password shows that the web UI of cc1 answers. After 1 s
  *     without an answer, the first other node that answers would be used.
- *  2. The password goes to cc1 alone. A refusal ends the login. So does a user who is
- *     defined only in that one ccmgr, and who gets only that session.
+ *  2. The password goes to cc1 alone. If cc1 refuses it, no other node is asked. Nor is
+ *     another asked if the user is defined only in the ccmgr of cc1, in which case that
+ *     one session is all that the user gets.
  *  3. A second node, say cc2, gets the password alone, because it may be a one-time
  *     password. When cc2 has accepted it, cc3 and any further nodes get it in parallel.
  *     A slow node may delay the login by about 2 s, and is then left out.
@@ -30,8 +32,8 @@
  *     its previous cookie are then logged out.
  *
  * Other requests do not pass through this service. HAProxy picks a node, and passes on
- * only that node's part of the cookie. If cc1 fails at 09:30, alice goes on at cc2. If
- * a node answers with 401, login-response.cfg redirects the browser to the next node
+ * only that node's part of the cookie. If cc1 fails at 09:30, the user goes on at cc2.
+ * If a node answers with 401, login-response.cfg redirects the browser to the next node
  * for which it has a session.
  *
  * A logout takes the same path as a login, to all nodes that have a session. So does

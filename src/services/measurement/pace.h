@@ -6,9 +6,9 @@
  * minute from each of three nodes. Always reusing one connection would stay below any
  * limit, but an open connection still works when the listening socket is broken or the
  * firewall is closed, so outages would go unseen. Ignoring a limit is no option either.
- * All these connections go to the holder of the virtual IP. A limit would then also
- * block the watchers' probes there, and make the holder look worse than the other
- * proxies.
+ * All these connections go to the holder of the virtual IP. They would use up the limit
+ * there, which would then also block the test requests ("probes") by which the nodes
+ * decide on a failover. The holder would look worse than the other proxies.
  *
  * So a node whose connections are refused pauses, provided that the combined result
  * (history/span.h) does not depend on it. A port that then opens again has either been
@@ -22,8 +22,8 @@
  * for the second time, cc3 keeps each connection for 35 s.
  *
  * With a limit there are thus warnings for a few minutes a day. They last only if the
- * limit blocks the watchers' probes by themselves. The module does no I/O, and its
- * times are those of clock_now().
+ * limit is too low even for the probes. The module does no I/O, and its times are those
+ * of clock_now().
  */
 #ifndef CMONHA_MEASUREMENT_PACE_H
 #define CMONHA_MEASUREMENT_PACE_H
