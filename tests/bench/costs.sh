@@ -48,7 +48,9 @@ case_requests() {
 # The same users work in every setup. They have ten addresses, because by default one address may have only 250 connections.
 # In the phase "direct" nothing is installed yet, and they open the leader's own web UI.
 case_users() {
-	local address site=$LAB_VIP:81 options=()
+	local address site=$LAB_VIP:443 options=()
+	# The manual setup has only port 81.
+	[[ $PHASE != recipe && $PHASE != tuned ]] || site=$LAB_VIP:81
 	if [ "$PHASE" = direct ]; then
 		wait_until 30 "$LAB" leader || die "no leader"
 		LEADER=$("$LAB" leader)

@@ -10,7 +10,7 @@
 sample() {
 	local status=0
 	random_pause
-	PROBED=$(probe during --url "$(page_at "$LAB_VIP")" --interval 15 --json --limit "$LIMIT" "${@:2}") || status=$?
+	PROBED=$(probe during --url "$(page_at)" --interval 15 --json --limit "$LIMIT" "${@:2}") || status=$?
 	[ "$status" -lt 2 ] || die "$1: the fault itself failed"
 	[ -n "$PROBED" ] || die "$1: no measurement"
 	PROBED_MS=$(sed -E 's/^\{"ms": ([0-9.]+|null).*/\1/' <<<"$PROBED")
@@ -36,7 +36,7 @@ case_leader_moved() {
 	from=$LEADER
 	to=$(random_other "$from")
 	rm -f "$log"
-	nsenter --net="/run/netns/${LAB_NS}client" -- "$BENCH/watch-stream" "$(page_at "$LAB_VIP")stream" "$log" &
+	nsenter --net="/run/netns/${LAB_NS}client" -- "$BENCH/watch-stream" "$(page_at)stream" "$log" &
 	watch=$!
 	wait_until 5 test -s "$log" || die "no stream through the VIP"
 	sample "$1" node="$to" role=leader -- "$LAB" lead "$to"

@@ -149,7 +149,7 @@ class Run:
         """All is well again, and the page counts the user's connection."""
         self._lab.do("boot", self._off)
         wait_until("all is well", lambda: checks.hues(page, "h1") == {SERVED: "green"}, limit=60)
-        user.open(f"https://{self._lab.vip}:81/")
+        user.open(f"https://{self._lab.vip}/")
         user.run("window.stream = fetch('/stream')")
         users = "return [...document.querySelectorAll('[data-label^=Backends]')].map(e => e.textContent)"
         wait_until("the user", lambda: "cc2" in page.run(users))
@@ -183,7 +183,7 @@ class Run:
 
     def see_no_leader(self, user: Browser, words: str) -> None:
         """The page in place of the UI."""
-        user.open(f"https://{self._lab.vip}:81/")
+        user.open(f"https://{self._lab.vip}/")
         wait_until(words, lambda: checks.heading(user) == NO_LEADER and checks.has(user, words))
 
     def taken_along(self, user: Browser, url: str, before: str, after: str) -> None:
@@ -211,7 +211,7 @@ def main() -> int:
     lab = Lab(options.lab, options.vip)
     run = Run(lab)
     with Browser(9515, scripts=False) as page, Browser(9516, scripts=True) as user:
-        plain, secure = f"https://{lab.vip}:81/", f"https://{lab.vip}:444/"
+        plain, secure = f"https://{lab.vip}/", f"https://{lab.vip}:444/"
         run.case("leader: title, words, colours, no JavaScript", lambda: run.leader(page))
         run.case("contrast, light, dark, narrow, Tab, screen reader", lambda: run.use(page))
         run.case("it reloads by itself, and not after that link", lambda: run.reload(page))

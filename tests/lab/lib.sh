@@ -204,6 +204,12 @@ elected_at() {
 sim()   { node_exec "$1" /opt/cmon-sim/cmon-simctl "${@:2}"; }
 probe() { node_exec client "$LAB_DIR/probe" "$@"; }
 
+# from_network NODE COMMAND...: runs this machine's command in the network of a node, or of the client. Port 81 serves only the
+# nodes, so a test that asks one node's HAProxy, and not the virtual IP, runs there.
+from_network() { nsenter --net="/run/netns/$LAB_NS$1" -- "${@:2}"; }
+proxy_of() { echo "https://$(node_address "$1"):81"; }
+probe_proxy() { from_network "$1" "$LAB_DIR/probe" "${@:2}" --url "$(proxy_of "$1")/"; }
+
 # ---------------------------------------------------------------- one lab of a name at a time
 
 # The lock is on a directory of the cache, so that it leaves no file behind; the kernel drops it when the holder dies.
@@ -225,7 +231,7 @@ lab_end() {
 	((status == 0 || status > 128 || ${LAB_JOURNALS_KEPT:-0})) || keep_journals "${0##*/}"
 	if [ "${KEEP:-0}" = 1 ] && [ -d "$LAB_RUN" ]; then
 		: >"$LAB_RUN/kept"
-		say "The lab stays up. Look around:  $LAB status | shell cc1 | exec cc2 CMD | exec client curl -k https://$LAB_VIP:81/"
+		say "The lab stays up. Look around:  $LAB status | shell cc1 | exec cc2 CMD | exec client curl -k https://$LAB_VIP/"
 		say "Take it down:  make lab-down   (or $LAB down)"
 	else
 		"$LAB" down || status=1

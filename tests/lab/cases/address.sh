@@ -8,8 +8,8 @@ shows_leader() { probe until "node=$(leader)" role=leader --limit 15 --url "$1" 
 
 has_rules() { node_exec "$1" nft list table inet cmonha_ui; }
 has_no_rules() { ! has_rules "$1"; }
-# Further commands add these two rules, after the others.
-has_added_rules() { [ "$(has_rules "$1" | grep -cE 'fib daddr|socket wildcard')" = 2 ]; }
+# A further command adds this rule, after the others.
+has_added_rules() { [ "$(has_rules "$1" | grep -c 'fib daddr')" = 1 ]; }
 
 # restart_controller NODE SED-SCRIPT: the script edits the options of the simulated controller, which serves the page.
 restart_controller() {
@@ -27,7 +27,10 @@ two_settings() {
 	! grep -q forward "$LAB_RUN/minimal.conf" || wrong "$(cat "$LAB_RUN/minimal.conf")"
 	apply_at_once "$LAB_RUN/minimal.conf"
 	wait_until 5 one_holder
-	for url in http{,s}"://$LAB_VIP"{:81,}/; do shows_leader "$url"; done
+	for url in http{,s}"://$LAB_VIP"/; do shows_leader "$url"; done
+	for url in http{,s}://{"$LAB_VIP","$(node_address cc2)"}:81/; do
+		wait_until 5 prints "^https://$LAB_VIP/\$" client curl -sk -m 3 -o /dev/null -w '%{redirect_url}' "$url" || wrong "$url does not lead to port 443"
+	done
 	make_leader "$(other "$(leader)")"
 	shows_leader "https://$LAB_VIP/"
 }
@@ -83,10 +86,8 @@ own_certificate() {
 		node_exec "$node" chmod 600 "$pem"
 	done
 	apply_at_once "$LAB_RUN/certificate.conf"
-	for address in "$LAB_VIP:81" "$LAB_VIP"; do
-		wait_until 5 is_secure "https://$address/" || wrong "https://$address/: $(secure "https://$address/")"
-		secure "http://$address/" | tr -d '\r' | grep -qix "location: https://$address/" || wrong "http://$address/: $(secure "http://$address/")"
-	done
+	wait_until 5 is_secure "https://$LAB_VIP/" || wrong "https://$LAB_VIP/: $(secure "https://$LAB_VIP/")"
+	secure "http://$LAB_VIP/" | tr -d '\r' | grep -qix "location: https://$LAB_VIP/" || wrong "http://$LAB_VIP/: $(secure "http://$LAB_VIP/")"
 	node_exec cc1 cmonha-ui status >"$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 	said "^  certificate valid until "
 	! grep -v "^  certificate valid until " "$LAB_RUN/said" | grep -q certificate || wrong "$(cat "$LAB_RUN/said")"

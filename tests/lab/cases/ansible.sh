@@ -38,7 +38,7 @@ first_run() {
 	played
 	now_us
 	printf '      three nodes, one after the other: %d ms\n' $(((NOW_US - since) / 1000))
-	node_exec client curl -sfkL -m 60 -o /dev/null "http://$LAB_VIP:81/" || wrong "the web UI on port 80 is not served"
+	node_exec client curl -sfkL -m 60 -o /dev/null "http://$LAB_VIP/" || wrong "the web UI on port 80 is not served"
 	[ "$(on_all node_exec md5sum /etc/cmonha-ui/{certificate.pem,stats.passwords} | sort -u | wc -l)" = 2 ] || wrong "the nodes have different secrets"
 	# The later plays do not set this variable, and must not bring the certificate back.
 	played --extra-vars cmonha_ui_certificate=

@@ -50,7 +50,7 @@ answers() { case $(check_answer "$1") in 200|503) reason_is "$1" leader || reaso
 reload_ends_sessions_late() {
 	local node stream history
 	node=$(holder)
-	nsenter --net="/run/netns/${LAB_NS}client" -- curl -sNk -m 60 "https://$LAB_VIP:81/stream" >"$LAB_RUN/stream" &
+	nsenter --net="/run/netns/${LAB_NS}client" -- curl -sNk -m 60 "https://$LAB_VIP/stream" >"$LAB_RUN/stream" &
 	stream=$!
 	probe follow --all --seconds 6 >"$LAB_RUN/history" &
 	history=$!
@@ -72,7 +72,7 @@ reload_ends_sessions_late() {
 session_from_before_a_reload() {
 	local node stream
 	node=$(holder)
-	node_exec client curl -sNk -m 60 "https://$LAB_VIP:81/stream" >"$LAB_RUN/stream" &
+	node_exec client curl -sNk -m 60 "https://$LAB_VIP/stream" >"$LAB_RUN/stream" &
 	stream=$!
 	wait_until 5 test -s "$LAB_RUN/stream"
 	node_exec "$node" systemctl reload cmonha-ui-haproxy.service
@@ -88,7 +88,7 @@ no_old_haproxy() { [ "$(unit_pids "$1" cmonha-ui-haproxy.service | wc -l)" = 2 ]
 # A browser opens connections before it needs them: one that the old HAProxy process has accepted is answered by it.
 # On its standard input comes the word to ask.
 ASK_LATER='import http.client, ssl, sys
-connection = http.client.HTTPSConnection(sys.argv[1], 81, context=ssl._create_unverified_context())
+connection = http.client.HTTPSConnection(sys.argv[1], context=ssl._create_unverified_context())
 connection.connect()
 print("connected", flush=True)
 input()
@@ -112,10 +112,9 @@ connection_from_before_a_reload() {
 
 # A HAProxy that starts knows nothing, and shows nobody before it does.
 restart_shows_no_follower() {
-	local node address history
+	local node history
 	node=$(other "$(holder)")
-	address=$(node_address "$node")
-	probe follow --all --seconds 5 --url "https://$address:81/" >"$LAB_RUN/history" &
+	probe_proxy "$node" follow --all --seconds 5 >"$LAB_RUN/history" &
 	history=$!
 	wait_until 4 test -s "$LAB_RUN/history"
 	node_exec "$node" systemctl restart cmonha-ui-haproxy.service
@@ -144,7 +143,7 @@ port_changes() {
 all_proxies_show() {
 	local node
 	for node in "${NODES[@]}"; do
-		probe until "node=$1" --url "https://$(node_address "$node"):81/" --limit 30 >/dev/null || wrong "HAProxy of $node does not find $1"
+		probe_proxy "$node" until "node=$1" --limit 30 >/dev/null || wrong "HAProxy of $node does not find $1"
 	done
 }
 
@@ -426,7 +425,7 @@ second_vip_of_ipv6() {
 		node_exec "$node" sed -i "s#^vip = .*#vip = $LAB_VIP/24, fd00:c::200/64#" /etc/cmonha-ui/cluster.conf
 		node_exec "$node" cmonha-ui apply || wrong "$node: apply failed"
 	done
-	probe until role=leader --limit 10 --url 'https://[fd00:c::200]:81/' >/dev/null || wrong "nobody at the IPv6 address"
+	probe until role=leader --limit 10 --url 'https://[fd00:c::200]/' >/dev/null || wrong "nobody at the IPv6 address"
 	page_of_leader
 	node=$(other "$(holder)")
 	bindv6only "$node" 1
@@ -434,7 +433,7 @@ second_vip_of_ipv6() {
 	wait_until 10 node_exec "$node" cmonha-ui status || wrong "net.ipv6.bindv6only = 1: $(node_exec "$node" cmonha-ui status)"
 	bindv6only "$node" 0
 	apply_at_once "$LAB_RUN/cluster.conf"
-	! probe until role=leader --limit 1 --url 'https://[fd00:c::200]:81/' >/dev/null 2>&1 || wrong "the address taken out of the file still answers"
+	! probe until role=leader --limit 1 --url 'https://[fd00:c::200]/' >/dev/null 2>&1 || wrong "the address taken out of the file still answers"
 	page_of_leader
 }
 

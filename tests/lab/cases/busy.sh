@@ -18,7 +18,7 @@ begin_load() {
 	CLIENT_PIDS=()
 	for ((i = 0; i < CLIENTS; i++)); do
 		nsenter --net="/run/netns/${LAB_NS}client" -- curl -s -Z --parallel-max 20 -m 5 -H 'Connection: close' \
-			-o /dev/null -w '%{http_code}\n' "http://$LAB_VIP:81/cmonha-ui/probe#[1-10000000]" >"$LAB_RUN/busy.$i" 2>/dev/null &
+			-o /dev/null -w '%{http_code}\n' "http://$LAB_VIP/cmonha-ui/probe#[1-10000000]" >"$LAB_RUN/busy.$i" 2>/dev/null &
 		CLIENT_PIDS+=($!)
 	done
 	for ((i = 0; i < HOGS * $(nproc); i++)); do

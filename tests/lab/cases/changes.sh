@@ -88,7 +88,7 @@ change "the active node is removed" '' "$(without cc1)"
 change "the active node is replaced" "$(without cc3)" "$(without cc1)"
 change "a second virtual IP" '' "$two_vips"
 change "one virtual IP less" "$two_vips" ''
-URL=https://$SECOND_VIP:81/ change "another virtual IP" '' "s|$LAB_VIP|$SECOND_VIP|"
+URL=https://$SECOND_VIP/ change "another virtual IP" '' "s|$LAB_VIP|$SECOND_VIP|"
 change "another router ID" '' "$router_id"
 change "priorities and preempt" '' "$(with 'preempt = yes')"$'\n/node cc3/a priority = 250'
 change "faster advertisements" '' "$fast"
@@ -100,7 +100,7 @@ change "another port for users, and for the page" '' 's/81:80/&, 82:80\nstats = 
 change "another check port and router ID" '' "$router_id"$'\n$a [check]\n$a port = 9202'
 other_network add
 change "another address of the active node" "$proxies" "${proxies}s|$(node_address cc1)|10.0.1.101|"
-URL="https://[$VIP6]:81/" change "IPv6: another router ID" "$ipv6" "$ipv6"$'\n'"$router_id" "$VIP6"
+URL="https://[$VIP6]/" change "IPv6: another router ID" "$ipv6" "$ipv6"$'\n'"$router_id" "$VIP6"
 t_run "the active node is left out of the others' file, and forgotten" forgotten_node
 second_interface
 change "another interface" "$proxies" "${proxies}s|$LAB_NET.10\\([13]\\)|$LAB_NET.11\\1|"

@@ -165,7 +165,7 @@ stop_xinetd() { node_exec "$1" sh -ec 'systemctl stop cmonha-ui-xinetd.service; 
 knocked() {
 	rm -f "$LAB_RUN/knocks"
 	# shellcheck disable=SC2094 # the command waits for the first line of knock
-	{ wait_until 5 test -s "$LAB_RUN/knocks"; "$@" >&2; } | node_exec client "$LAB_DIR/knock" "${KNOCK:-$LAB_VIP}" 81 >"$LAB_RUN/knocks"
+	{ wait_until 5 test -s "$LAB_RUN/knocks"; "$@" >&2; } | node_exec client "$LAB_DIR/knock" "${KNOCK:-$LAB_VIP}" 443 >"$LAB_RUN/knocks"
 	[ "${PIPESTATUS[0]}" = 0 ] || wrong "$*: failed"
 	# shellcheck disable=SC2034 # for the cases
 	read -r TRIES LOST LATE FAILED < <(tail -n 1 "$LAB_RUN/knocks")

@@ -10,7 +10,7 @@ gives_it_away() {
 	begin_with ''
 	make_leader cc1
 	page cc1
-	nsenter --net="/run/netns/${LAB_NS}client" -- curl -sk -m 60 "https://$LAB_VIP:81/stream" >/dev/null &
+	nsenter --net="/run/netns/${LAB_NS}client" -- curl -sk -m 60 "https://$LAB_VIP/stream" >/dev/null &
 	session=$!
 	wait_until 5 prints 'sessions\{.*"cc1"} [1-9]' cc1 curl -s http://127.0.0.1:9201/metrics
 	without_lost_packet exits 0 cc1 env SUDO_USER=alice cmonha-ui drain --for 2h --reason 'new <kernel>'
@@ -114,7 +114,7 @@ unrouted_beside() {
 by_ipv6() {
 	local from before
 	begin_with "s|^vip.*|&, $VIP6/64|"
-	probe until role=leader --url "https://[$VIP6]:81/" --limit 30 >/dev/null
+	probe until role=leader --url "https://[$VIP6]/" --limit 30 >/dev/null
 	all_stand_by
 	from=$(holder)
 	before=$(unrouted_beside "$from")
@@ -166,7 +166,7 @@ returns_soon() {
 resets_reused_port() {
 	can_drop_sockets || cannot "this kernel cannot delete a connection in TIME-WAIT"
 	begin_with "s|^vip.*|&, $VIP6/64|"
-	probe until role=leader --url "https://[$VIP6]:81/" --limit 30 >/dev/null
+	probe until role=leader --url "https://[$VIP6]/" --limit 30 >/dev/null
 	exits 0 cc3 cmonha-ui drain --force
 	returns_soon "$LAB_VIP" 20001
 	returns_soon "$VIP6" 20002

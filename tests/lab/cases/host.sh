@@ -9,7 +9,7 @@ own_source_address() {
 	local node to
 	sed 's#^vip = .*#&, fd00:c::200/64, fd00:c::201#' "$LAB_RUN/cluster.conf" >"$LAB_RUN/ipv6.conf"
 	apply_everywhere "$LAB_RUN/ipv6.conf"
-	probe until role=leader --limit 30 --url 'https://[fd00:c::200]:81/' >/dev/null || wrong "nobody at the IPv6 address"
+	probe until role=leader --limit 30 --url 'https://[fd00:c::200]/' >/dev/null || wrong "nobody at the IPv6 address"
 	node=$(holder)
 	wait_until 20 has_ipv6_vips "$node" || wrong "$node lacks an IPv6 address"
 	for to in fd00:c::10 fd00:c::202; do node_exec "$node" ip -6 route get "$to"; done >"$LAB_RUN/sources"
@@ -56,7 +56,7 @@ var_is_new() {
 	"$LAB" shutdown cc3
 	"$LAB" boot cc3
 	make_leader cc3
-	probe until node=cc3 role=leader --limit 30 --url "https://$(node_address cc3):81/" >/dev/null || wrong "cc3 does not serve"
+	probe_proxy cc3 until node=cc3 role=leader --limit 30 >/dev/null || wrong "cc3 does not serve"
 	serves cc3
 }
 

@@ -35,14 +35,14 @@ leader_moves() {
 	[ "$from" != cc1 ] || to=cc2
 	page "$from"
 	# Without a time limit, which would end the session as well.
-	node_exec client curl -sNk "https://$LAB_VIP:81/stream" >"$LAB_RUN/stream" &
+	node_exec client curl -sNk "https://$LAB_VIP/stream" >"$LAB_RUN/stream" &
 	seen=$!
 	wait_until 5 test -s "$LAB_RUN/stream" || wrong "no stream"
 	make_leader "$to"
 	page "$to" || wrong "the VIP does not show $to"
 	wait_until 3 process_is_gone "$seen" || wrong "the session to the former leader lives on"
 	for _ in $(seq 20); do
-		node_exec client curl -sk -m 60 -o /dev/null -D - "https://$LAB_VIP:81/" | grep -qi "^X-Sim-Node: $to" || wrong "the VIP has left $to"
+		node_exec client curl -sk -m 60 -o /dev/null -D - "https://$LAB_VIP/" | grep -qi "^X-Sim-Node: $to" || wrong "the VIP has left $to"
 	done
 }
 

@@ -64,7 +64,7 @@ nothing_fires() { api alerts | jq -e '[.data.alerts[] | select(.labels.alertname
 is_true() { api query --data-urlencode "query=$1" | jq -e '.data.result != []'; }
 counts_users() {
 	wait_until 30 is_true 'cluster:cmonha_user_requests:rate1m == 0' || wrong "without users: $(api query -d query=cluster:cmonha_user_requests:rate1m)"
-	node_exec client curl -sfk -m 20 "https://$LAB_VIP:81/?[1-50]" >/dev/null
+	node_exec client curl -sfk -m 20 "https://$LAB_VIP/?[1-50]" >/dev/null
 	wait_until 30 is_true 'cluster:cmonha_user_requests:rate1m > 0.5 and cluster:cmonha_user_errors:rate1m == 0 and cluster:cmonha_user_response_seconds:max < 1' ||
 		wrong "after 50 requests: $(api query --data-urlencode 'query={__name__=~"cluster:.*"}')"
 }

@@ -139,7 +139,7 @@ second_address() {
 	ip -n "$LAB_NS$node" address add "$(node_address "$node")/24" dev eth1
 	[ "$(node_exec "$node" curl -s -m 3 -o /dev/null -w '%{http_code}' "http://$(node_address "$(holder)"):9201/leader")" = 403 ] ||
 		wrong "the other address is not first, or is let in: this shows nothing"
-	wait_until 15 user_is_served "https://$(node_address "$node"):81/" || wrong "its HAProxy sees no leader"
+	probe_proxy "$node" until status=200 --limit $((15 * LAB_PATIENCE)) >/dev/null || wrong "its HAProxy sees no leader"
 	ip -n "$LAB_NS$node" address del 10.0.0.99/24 dev eth1
 	ip -n "$LAB_NS$node" address replace "$(node_address "$node")/24" dev eth1
 	wait_until 15 node_exec "$node" cmonha-ui status || wrong "$(node_exec "$node" cmonha-ui status)"
@@ -217,9 +217,9 @@ foreign_check() {
 status_says() { node_exec "$1" cmonha-ui status 2>&1 | grep -q "$2"; }
 
 t_run "small limits, and a forward to TLS, on the active node" prepare
-t_run "400 silent connections from one address: no more than it may have, closed in time, users are served" held_off "https://$LAB_VIP:81/" silent
-t_run "the same with headers that do not end" held_off "https://$LAB_VIP:81/" slow
-t_run "the same with requests" held_off "https://$LAB_VIP:81/" page
+t_run "400 silent connections from one address: no more than it may have, closed in time, users are served" held_off "https://$LAB_VIP:443/" silent
+t_run "the same with headers that do not end" held_off "https://$LAB_VIP:443/" slow
+t_run "the same with requests" held_off "https://$LAB_VIP:443/" page
 t_run "the same, silent, to TLS" held_off "https://$LAB_VIP:82/" silent
 t_run "the same, with headers that do not end, to TLS" held_off "https://$LAB_VIP:82/" slow
 t_run "the same with TLS hellos" held_off "https://$LAB_VIP:82/" hello

@@ -7,7 +7,7 @@
 stats_password() { node_exec "$(holder)" sed -n 's/^stats[[:space:]]*//p' /etc/cmonha-ui/stats.passwords; }
 administrator_gets() { node_exec client curl -s -m 5 -u "stats:$(stats_password)" "http://$LAB_VIP:9600$1"; }
 administrator_sees() { administrator_gets "$1" | grep -qF "$2"; }
-user_gets() { node_exec client curl -sk -m 5 -w '\n%{http_code}\n' "https://$LAB_VIP:81/"; }
+user_gets() { node_exec client curl -sk -m 5 -w '\n%{http_code}\n' "https://$LAB_VIP/"; }
 user_sees() { user_gets | grep -qF "$1"; }
 
 page_shows_the_cluster() {

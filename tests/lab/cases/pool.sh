@@ -3,7 +3,7 @@
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
-shown_node() { node_exec client curl -sfk -m 3 "https://$LAB_VIP:81/" | grep -om 1 'cc[1-3]' | head -n 1; }
+shown_node() { node_exec client curl -sfk -m 3 "https://$LAB_VIP/" | grep -om 1 'cc[1-3]' | head -n 1; }
 shows_not() { shown_node | grep -qvx "$1"; }
 plugin() { node_exec cc1 cmonha-ui status --cluster --monitoring; }
 plugin_says() { { plugin || true; } | grep -q "$1"; }

@@ -3,9 +3,6 @@
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
-# The previous version speaks only plain HTTP with the usual file. The client follows this version's redirect.
-export PROBE_URL=http://$LAB_VIP:81/
-
 UPGRADED=cc3
 UNITS='cmonha-ui-haproxy.service cmonha-ui-keepalived.service'
 

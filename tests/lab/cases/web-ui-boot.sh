@@ -128,7 +128,7 @@ has_booted_quietly() {
 	done
 	! node_exec cc3 journalctl -q -b -p err -u 'cmonha-ui*' | grep . || wrong "these errors were logged"
 	! node_exec cc3 systemctl list-units --no-legend --state=failed 'cmonha-ui*' | grep . || wrong "these units have failed"
-	shows "$(settled_leader)" "$(site_of cc3):81"
+	BROWSER_ON=cc3 shows "$(settled_leader)" "$(proxy_of cc3)"
 }
 
 # address_comes_late [LINE]: with that line in [ui].

@@ -17,7 +17,7 @@ close_firewall() {
 		ip saddr $USER_ADDRESS tcp dport 443 accept; ip saddr $BANNED tcp dport { 81, 443 } accept; }; }"
 }
 
-opens() { node_exec client curl -sk -m 1 -o /dev/null --interface "$1" "$2"; }
+opens() { node_exec client curl -skL -m 1 -o /dev/null --interface "$1" "$2"; }
 others_stay_out() {
 	local source url
 	for source in "$STRANGER" "$BANNED"; do

@@ -53,7 +53,7 @@ installation() {
 	open_port_81 client
 	! node_exec client curl -sk -m 2 -o /dev/null "$SITE:81/" || wrong "port 81 is open without a rule"
 	on_all open_port_81
-	shows cc2 "$SITE:81"
+	shows cc2 "$SITE:81" --location
 	all_well
 }
 
@@ -75,7 +75,6 @@ certificate_afterwards() {
 		--node "cc1=$(node_address cc1),cc2=$(node_address cc2),cc3=$(node_address cc3)"
 	quietly node_exec cc1 cmonha-ui apply --cluster
 	shows cc2
-	shows cc2 "$SITE:81"
 	all_well
 	for node in "${NODES[@]}"; do node_exec "$node" rm /etc/cmonha-ui/certificate.pem; done
 	quietly node_exec cc1 cmonha-ui certificate

@@ -87,8 +87,8 @@ at_leader_port() {
 
 keepalived_alone() {
 	prepare
-	shows cc1 "$(site_of "$active"):81"
-	begin own-address curl "$(site_of "$active"):81/single"
+	BROWSER_ON=cc1 shows cc1 "$(proxy_of "$active")"
+	BROWSER_ON=cc1 begin own-address curl "$(proxy_of "$active")/single"
 	node_exec "$active" systemctl restart cmonha-ui-keepalived
 	sim cc1 finish-jobs >/dev/null
 	wait

@@ -13,7 +13,7 @@ with_keys() {
 }
 
 # curl 7.88 reads its cookies again before it saves them, which would bring deleted ones back; a pipe is empty by then.
-browser() { node_exec client curl -sk -m "${LAB_BROWSER_SECONDS:-8}" --compressed -b <(cat "$LAB_RUN/cookies" 2>/dev/null) -c "$LAB_RUN/cookies" -H 'Content-Type: application/json' "$@"; }
+browser() { from_network "${BROWSER_ON:-client}" curl -sk -m "${LAB_BROWSER_SECONDS:-8}" --compressed -b <(cat "$LAB_RUN/cookies" 2>/dev/null) -c "$LAB_RUN/cookies" -H 'Content-Type: application/json' "$@"; }
 ui_is_old() { [ "${LAB_UI_RELEASE:-}" = 2.3.4 ]; }
 log_in() {
 	if ui_is_old; then

@@ -45,7 +45,7 @@ def questions(follow: bool) -> list[Question]:
     """Each node's check from its own address; and where pages need no login, the VIP and each node's HAProxy."""
     checks = [Question(f"{node}:9201", node, address, CHECK_PORT, "/leader") for address, node in ADDRESSES.items()]
     pages = [Question(f"{node}:81", CLIENT, address, 81, "/") for address, node in ADDRESSES.items()]
-    return checks if follow else [Question("vip", CLIENT, VIP, 81, "/"), *pages, *checks]
+    return checks if follow else [Question("vip", CLIENT, VIP, 443, "/"), *pages, *checks]
 
 
 def _request(question: Question) -> bytes:
@@ -144,7 +144,7 @@ _LINE = re.compile(rb"node=(\w+) role=(\w+) term=\d+ line=\d+\n")
 
 async def stay(history: History) -> None:
     """A user who stays: one connection through the VIP on which the page writes a line every 100 ms, over and over."""
-    question = Question("session", CLIENT, VIP, 81, "/stream")
+    question = Question("session", CLIENT, VIP, 443, "/stream")
     while True:
         try:
             await _session(question, history)
