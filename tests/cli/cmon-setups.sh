@@ -17,6 +17,7 @@ changes() { types 0 cc1 "sed -i '$1' $CONF && cmonha-ui apply --cluster"; }
 LAB_UI=ccmgr HOSTS_ELECTIONS=no host up cc1 cc2 cc3
 give_ssh cc1 cc2 cc3
 give_nft cc1 cc2 cc3
+USERS_PORT=443
 start_controllers "$NODES"
 exits 0 cc1 cmonha-ui init --vip $VIP --certificate self-signed --node cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103 --set ui.rpc_address=yes
 types 0 cc1 'cmonha-ui apply --cluster'

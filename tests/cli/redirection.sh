@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154 # the variables are those of ./one
 # Ports 443, 80 and 9501 of the virtual IP lead to HAProxy: without NAT on root's hosts, and by tproxy on those of another user, which
-# are in a user namespace as unprivileged containers are. tests/parts runs this file in both ways.
+# are in a user namespace as unprivileged containers are. tests/parts runs this file in both ways. Port 81 sends users to port 443.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
@@ -52,6 +52,36 @@ else
 	is "no connection is tracked" test "$(tracked)" -eq 0
 fi
 
+label="port 81"
+# answer HOST URL [OPTION…]: prints the status, and where it redirects to.
+answer() { from=$1 && shift && host exec "$from" curl -sgk -m 20 -o "$here/out" -w '%{http_code} %{redirect_url}' "$@"; }
+# is_sent TARGET URL [OPTION…]
+is_sent() { target=$1 && shift && [ "$(answer client "$@")" = "307 $target" ]; }
+# is_served HOST ADDRESS
+is_served() { [ "$(answer "$1" "https://$2:81/node.txt")" = '200 ' ]; }
+for scheme in https http; do
+	for place in "$VIP" "[$VIP6]"; do
+		is "a bookmark of $scheme://$place keeps its path and query" is_sent "https://$place/a/b?c=:81" "$scheme://$place:81/a/b?c=:81"
+	done
+	is "it keeps its host name with $scheme" is_sent https://cc.example.com/ "$scheme://$VIP:81/" -H 'Host: cc.example.com:81'
+	for place in 10.0.0.102 '[fd00:c::101]'; do
+		is "$scheme://$place leads to the virtual IP" is_sent "https://$VIP/a?b" "$scheme://$place:81/a?b"
+	done
+	for request in "$VIP localhost:8081" "$VIP cc.example.com" "$VIP $VIP:181" "10.0.0.102 localhost:8081"; do
+		is "$scheme to ${request% *} for ${request#* } is refused" test "$(answer client "$scheme://${request% *}:81/" -H "Host: ${request#* }")" = '403 '
+		says out "'redirect_81 = no'"
+	done
+done
+is "a write request is redirected too" is_sent "https://$VIP/single/v2/jobs" "https://$VIP:81/single/v2/jobs" --http2 -d '{}'
+is "so is a request without a host" is_sent "https://$VIP/" "https://$VIP:81/" --http1.0 --no-alpn -H Host:
+is "a user cannot pass for a node" is_sent "https://$VIP/" "https://$VIP:81/" -H 'X-Forwarded-For: 10.0.0.101' -H 'X-Cmonha-Witness: 1'
+for node in $NODES; do is "$node is served" is_served "$node" "$VIP"; done
+password=$(host exec cc1 sed -n 's/^stats  *//p' /etc/cmonha-ui/stats.passwords)
+exits 0 cc1 sh -c "cmonha-ui status && cmonha-ui status --cluster && cmonha-ui verify && curl -sk -u stats:$password https://10.0.0.101:9600/"
+says out "<a href=\"https://$VIP/\">ClusterControl</a>"
+lacks out ':81/'
+lacks out 'port 81 serves users'
+
 label="another program's NAT takes ports 443 and 80 of all addresses"
 for node in $NODES; do
 	for hook in prerouting output; do
@@ -96,12 +126,32 @@ exits 0 cc1 rm /usr/sbin/sleep
 label="the kernel refuses the table"
 refuse_in_nft cc2 maxseg
 exits 0 cc2 sh -c 'systemctl stop cmonha-ui-address && cmonha-ui apply --force'
+says err 'the nftables table is not loaded'
+says err '"redirect_81 = no"'
+eventually "port 81 stays a redirect" is_sent "https://$VIP/" https://10.0.0.102:81/
+eventually "the remedy names the setting" reports cc2 'any(.problems[]; .remedy // "" | contains("redirect_81 = no"))'
+# set_in_ui LINE: cc2 applies the file with this further line. The other node keeps its file.
+set_in_ui() { exits 0 cc2 sh -c "sed -i '/^\[ui\]/a $1' $CONF && cmonha-ui apply --force && sed -i '/^$1/d' $CONF"; }
+set_in_ui 'redirect_81 = no'
 says out "the UI is at https://$VIP:81/"
+eventually "with the setting port 81 serves" is_served client 10.0.0.102
 on cc2 cmonha-ui status --json
 is "status lists only URLs with a port" jq -e '.urls | length > 0 and all(endswith(":81/"))' out
-is "that URL leads to HAProxy" host exec client curl -fsS -m 5 --cacert "$here/ui.pem" "https://$VIP:81/node.txt"
 exits 0 cc2 sh -c 'mv /usr/sbin/nft.whole /usr/sbin/nft && cmonha-ui apply --force'
 says out "the UI is at https://$VIP/"
+
+label="a proxy in front"
+set_in_ui 'trusted_proxies = 10.0.0.50'
+eventually "it is served at port 81" is_served client 10.0.0.102
+exits 0 cc2 cmonha-ui apply --force
+
+label="nftables is uninstalled"
+has_redirect() { host exec cc2 grep -q 'redirect .* code 307 if to_443' /etc/cmonha-ui/haproxy.cfg; }
+exits 0 cc2 sh -c 'mv /usr/sbin/nft /usr/sbin/nft.whole && cmonha-ui apply --upgrade'
+is "an automatic apply keeps the redirect" has_redirect
+exits 0 cc2 cmonha-ui apply --force
+eventually "after an administrator's apply port 81 serves" is_served client 10.0.0.102
+exits 0 cc2 sh -c 'mv /usr/sbin/nft.whole /usr/sbin/nft && cmonha-ui apply --force'
 
 label="the virtual IP moves"
 eventually "cc2 is healthy again" has_no_problem cc2

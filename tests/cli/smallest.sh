@@ -4,7 +4,7 @@
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
 
-NODES='cc1 cc2' SITE=https://$VIP:81
+NODES='cc1 cc2'
 JOB='{"operation": "createJobInstance", "title": "restore", "takes": 600}'
 
 # write_file HOST "NODE…" [LINE…]: the lines are those of section [ui].
@@ -28,11 +28,13 @@ apply_all() {
 	done
 	for node in $NODES; do
 		eventually "the former worker of $node ends" has_one_worker "$node"
-		eventually "$node leads users to cc1" shows cc1 "https://10.0.0.10${node#cc}:81"
+		eventually "$node leads users to cc1" leads_to cc1 "$node"
 	done
 }
 ask() { host exec client curl -sk -m 120 --compressed --keepalive-time 1 "$@"; }
 shows() { [ "$(ask "$2/node.txt")" = "$1" ]; }
+# leads_to NODE PROXY: asks from the proxy itself, which its port 81 serves.
+leads_to() { [ "$(host exec "$2" curl -sk -m 120 "https://10.0.0.10${2#cc}:81/node.txt")" = "$1" ]; }
 # redirects URL [OPTION…]: plain HTTP is sent to the same URL with https.
 redirects() { url=$1 && shift && [ "$(ask -o /dev/null -w '%{redirect_url}' "$@" "http://$url")" = "https://$url" ]; }
 browse() { ask -H 'Sec-Fetch-Site: same-origin' -H 'Sec-Fetch-Mode: cors' -b "$here/jar" "$@"; }
@@ -49,13 +51,14 @@ says_unknown() { jq -e -n 'input.error_string | contains("outcome of this reques
 has_nft=yes
 nft list ruleset >out 2>err || has_nft=
 LAB_UI=ccmgr HOSTS_ELECTIONS=no host up cc1 cc2
-[ -z "$has_nft" ] || give_nft cc1 cc2
+if [ -n "$has_nft" ]; then give_nft cc1 cc2 && ENTRANCE=$VIP; else ENTRANCE=$VIP:81; fi
+SITE=https://$ENTRANCE
 start_controllers "$NODES"
 apply_all
 
 label="plain HTTP"
-is "the web UI is sent to HTTPS" redirects "$VIP:81/node.txt"
-sends_on() { [ "$(ask -o /dev/null -w '%{redirect_url}' -H "Host: $1" "http://$VIP:81/a?b=:80")" = "https://$2/a?b=:80" ]; }
+is "the web UI is sent to HTTPS" redirects "$ENTRANCE/node.txt"
+sends_on() { [ "$(ask -o /dev/null -w '%{redirect_url}' -H "Host: $1" "http://$ENTRANCE/a?b=:80")" = "https://$2/a?b=:80" ]; }
 for name in $VIP cc.example.com '[fd00::80]'; do is "the redirect drops port 80 of $name" sends_on "$name:80" "$name"; done
 for name in cc80 '[fd00::80]' cc:180 cc:8080; do is "the redirect keeps $name" sends_on "$name" "$name"; done
 is "the cluster page is sent to HTTPS before it asks for the password" redirects "$VIP:9600/" -H 'Accept: text/html'
@@ -95,6 +98,9 @@ if [ -n "$has_nft" ]; then
 	is "the active node's own address shows its own" shows cc2 https://10.0.0.102
 	verifies() { host exec cc2 cmonha-ui verify; }
 	eventually "verify passes" verifies
+	is "port 81 serves users" shows cc1 "https://$VIP:81"
+	on cc2 cmonha-ui verify
+	says out 'note: port 81 serves users, and needs a firewall rule of its own'
 else
 	skip "port 443 with /tcp: nft does not work in this namespace"
 fi
@@ -109,5 +115,5 @@ exits 78 cc3 cmonha-ui apply
 says err 'serves only plain HTTP at port 80'
 write_file cc3 cc3 "$(sed -n 's/.* write "\(forward = [^"]*\)".*/\1/p' err)" 'show = any'
 exits 0 cc3 cmonha-ui apply
-has_page() { ask -f "$SITE/" | grep cc3; }
+has_page() { ask -f "https://$VIP:81/" | grep cc3; }
 eventually "users get that web UI by HTTPS" has_page

@@ -38,7 +38,8 @@ silent alarms
 is "the virtual IP has not moved again" has_moved cc2
 eventually "the cluster is healthy" is_well
 exits 0 cc3 cmonha-ui verify
-says out "note: https://$VIP:81/ cannot be opened"
+says out "ok: https://$VIP/ answers 200"
+lacks out "$VIP:81"
 
 label="the holder's own firewall closes port 81, which the network has opened"
 switch_passes

@@ -1,13 +1,11 @@
 """traffic.py serve | probe | resume: listens on a node's ports, or prints who reaches which of them, or is reset."""
 import contextlib
-import fcntl
 import itertools
 import json
 import select
 import socket
 import struct
 import sys
-import termios
 import time
 
 # All of these are addresses of the client. The intern is in the office's network, and the neighbour next to the nodes.
@@ -46,10 +44,6 @@ def state(connection: socket.socket) -> int:
     return connection.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 1)[0]
 
 
-def is_acknowledged(connection: socket.socket) -> bool:
-    return not any(fcntl.ioctl(connection, termios.TIOCOUTQ, bytes(4)))
-
-
 def probe() -> None:
     attempts = {}
     for sender, target, port in itertools.product(SENDERS, TARGETS, PORTS):
@@ -60,13 +54,7 @@ def probe() -> None:
             raw.sendto(bytes([0x31, ROUTER_ID]) + bytes(6), (TARGETS["node"][0], 0))
     # A dropped packet causes no event. The kernel answers the others without waiting for any process.
     time.sleep(0.5)
-    connected = {key: attempt for key, attempt in attempts.items() if state(attempt) == ESTABLISHED}
-    # A ban from port 443 lets the handshake at port 81 pass.
-    for attempt in connected.values():
-        attempt.send(b"?")
-    time.sleep(0.5)
-    print(json.dumps([key for key, attempt in connected.items()
-                      if state(attempt) == ESTABLISHED and is_acknowledged(attempt)]))
+    print(json.dumps([key for key, attempt in attempts.items() if state(attempt) == ESTABLISHED]))
 
 
 def resume() -> None:

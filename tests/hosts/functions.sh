@@ -65,7 +65,7 @@ give_s9s() {
 	host exec "$1" sh -c 'cd /usr/lib/hosts && install s9s /usr/bin && install -m 0600 s9s.conf /etc'
 }
 
-# give_nft HOST…: installs nft, so that an apply redirects the virtual IP's ports there.
+# give_nft HOST…: installs nft, so that an apply redirects the virtual IP's ports there. Users must then open port 443, and not 81.
 give_nft() {
 	for each; do
 		put "$each" /usr/sbin/nft <"$(command -v nft)"

@@ -15,7 +15,9 @@ restart_as() {
 has_url() { host exec "$1" grep -q "url: \"\?$2" /usr/share/ccmgr/ccmgr.yaml; }
 is_well() { host exec "$1" cmonha-ui status --cluster >out 2>err; }
 
-post() { host exec client curl -fsSk -m 30 --compressed -b "$here/jar" -c "$here/jar" "https://$1:81$2" -d "$3"; }
+# Users open port 81 of hosts without nft. A test that gives them nft sets this to 443.
+USERS_PORT=81
+post() { host exec client curl -fsSk -m 30 --compressed -b "$here/jar" -c "$here/jar" "https://$1:$USERS_PORT$2" -d "$3"; }
 # logs_in ADDRESS: a new user logs in at that proxy. reads ADDRESS: that user gets a controller's data.
 logs_in() {
 	rm -f jar
@@ -36,7 +38,7 @@ keep_reading() {
 	done >results 2>&1 &
 }
 # works_at NODE [ADDRESS]: a new user gets that node's web UI, and can work there.
-works_at() { [ "$(host exec client curl -fsk -m 20 "https://${2:-$VIP}:81/node.txt")" = "$1" ] && works "${2:-$VIP}"; }
+works_at() { [ "$(host exec client curl -fsk -m 20 "https://${2:-$VIP}:$USERS_PORT/node.txt")" = "$1" ] && works "${2:-$VIP}"; }
 # keeps_reading ADDRESS: none of 30 reads in a row fails.
 keeps_reading() { for _ in $(seq 30); do reads "$1" || return; done; }
 

@@ -4,6 +4,7 @@
 #include "firewall/flows.h"
 #include "firewall/own_address.h"
 #include "firewall/site_rules.h"
+#include "plan/default_ports.h"
 
 struct search {
 	const struct cluster *cluster;
@@ -69,8 +70,11 @@ closed_find(const struct cluster *cluster, const struct node *self,
 		if (flow->kind == FLOW_USERS)
 			search.entrances = flow->ports;
 	flow_list_format("", &search.entrances, &ports);
+	/* A rule for port 81 alone admits nobody while that port only redirects. */
 	FOR_EACH_IN (forward, &cluster->forwards)
-		ports_add(&search.entrances, forward->listen);
+		if (!facts->redirects_81 ||
+		    forward != default_ports_redirecting(cluster))
+			ports_add(&search.entrances, forward->listen);
 	firewall = find_firewall(&ruleset);
 	if (firewall && site_rules_visit(&ruleset, try_rule, &search) &&
 	    search.refuses_all_ports && !search.admits_users)

@@ -114,6 +114,20 @@ TEST(link_to_the_ui)
 	overview_has("href=\"https://10.0.0.200:81/\"");
 }
 
+TEST(the_link_is_the_url_that_the_nodes_report)
+{
+	reported_all_is_well();
+	reported_cluster->forwards = (struct forward_list){
+	    {{.listen = 81, .port = 443}, {.listen = 82, .port = 8443},
+		{.listen = 2222, .port = 22, .bytes = true}},
+	    3};
+	reports(0, "'service':{'url':'https://10.0.0.200/'}");
+	overview_has(
+	    "<a href=\"https://10.0.0.200/\">ClusterControl</a></li>\n"
+	    "<li><a href=\"https://10.0.0.200:82/\">ClusterControl, port 82</a></li>\n"
+	    "<li><a href=\"/haproxy\">");
+}
+
 TEST(leader)
 {
 	reported_all_is_well();

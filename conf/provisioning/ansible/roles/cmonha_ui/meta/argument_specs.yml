@@ -76,6 +76,7 @@ argument_specs:
       cmonha_ui_settings:
         description:
           - Any other keys of cmonha-ui.conf(5), below C(cluster), C(ui) and C(check). A value may be a list.
+          - "For example, C({ui: {redirect_81: false}}) lets port 81 serve users instead of redirecting them."
           - A key that no variable sets is removed from the cluster file.
         type: dict
       cmonha_ui_passwords:
