@@ -155,7 +155,9 @@ class Hosts(Nodes):
             url += ":9600"
             words += ["-u", f"{who}:{self.passwords[who]}"] if who in self.passwords else []
         elif who == "ui":
-            client, url = self.shells["client"], f"https://{VIP}:81"
+            # The lab's nodes have nftables. The hosts lack it, so their users open port 81.
+            has_nft = self.leader.run("test -e /usr/sbin/nft")[0] == 0
+            client, url = self.shells["client"], f"https://{VIP}" if has_nft else f"https://{VIP}:81"
             words += ["-k"]
         else:
             client = self.shells["client"] if who == "stranger" else client
