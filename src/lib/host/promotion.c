@@ -13,12 +13,14 @@ is_primary(const struct cluster *cluster, const struct node *self)
 
 void
 promotion_note(const char *root, const struct cluster *cluster, const struct node *self,
-    const struct node *before)
+    const struct applied *before)
 {
 	json_auto_t *record = json_pack("{s:I}", "time_ms", (json_int_t)clock_wall());
 
-	if (is_primary(cluster, self) && before &&
-	    (before->roles != self->roles || before->priority != self->priority))
+	if (!is_primary(cluster, self) || !before->self)
+		return;
+	if (!is_primary(&before->cluster, before->self) ||
+	    before->self->priority != self->priority)
 		members_write(BELOW(root, PROMOTION_FILE), record);
 }
 
@@ -31,4 +33,16 @@ promotion_read(const char *root, const struct cluster *cluster, const struct nod
 		return NOT_PRIMARY;
 	record = members_read(BELOW(root, PROMOTION_FILE));
 	return member_integer(record, "time_ms");
+}
+
+const struct address *
+promotion_address(const struct cluster *cluster, const struct node *self)
+{
+	return cluster->vips.count ? &cluster->vips.at[0].address : &self->address;
+}
+
+bool
+promotion_concerns(const struct cluster *cluster, const struct address *address)
+{
+	return cluster_has_vip(cluster, address) || cluster_node_at(cluster, address);
 }

@@ -14,7 +14,7 @@
  * The request is written by hand, because libcurl and its libraries do not belong in a
  * daemon of root.
  */
-#define QUESTION "HEAD /leader HTTP/1.0\r\n\r\n"
+#define QUESTION "HEAD /leader?cluster=%s HTTP/1.0\r\n\r\n"
 
 static void
 set_name(char name[static NAME_LENGTH + 1], const char *value)
@@ -74,6 +74,8 @@ leadership_ask(struct leadership *leadership, const struct cluster *cluster,
 	leadership->is_open = !*leadership->name || leadership->unconfirmed > 0;
 	leadership->own = self ? (size_t)(self - cluster->nodes) : NODES_MAX;
 	leadership->own_silence += self != NULL;
+	if (self)
+		leadership->cluster_address = *promotion_address(cluster, self);
 	if (*leadership->name && leadership->unconfirmed++ == LEADERSHIP_PATIENCE)
 		change(leadership, NULL);
 	for (size_t i = 0; i < NODES_MAX; i++)
@@ -166,6 +168,8 @@ leadership_read(struct leadership *leadership, const struct cluster *cluster)
 {
 	struct epoll_event events[NODES_MAX];
 	int count = epoll_wait(leadership->events, events, NODES_MAX, 0);
+	const char *question =
+	    FORMAT(QUESTION, ADDRESS_TEXT(&leadership->cluster_address));
 	bool has_changed = false;
 
 	memset(leadership->has_answered, 0, sizeof(leadership->has_answered));
@@ -174,7 +178,7 @@ leadership_read(struct leadership *leadership, const struct cluster *cluster)
 		int fd = leadership->sockets[node];
 
 		if (events[i].events == EPOLLOUT &&
-		    send(fd, QUESTION, strlen(QUESTION), MSG_NOSIGNAL) > 0) {
+		    send(fd, question, strlen(question), MSG_NOSIGNAL) > 0) {
 			await(leadership, EPOLL_CTL_MOD, node, EPOLLIN);
 			continue;
 		}

@@ -40,6 +40,7 @@ struct leadership {
 	bool needs_s9s;   /* from the last response of this node's check */
 	json_t *drains;   /* the end of each drain that is known, by node */
 	int64_t promoted; /* of this node; the caller sets it by promotion_read() */
+	struct address cluster_address; /* the requests name it; see host/promotion.h */
 	/* The primary that has replaced this one, also while it is silent; or "". */
 	char successor[NAME_LENGTH + 1];
 	/* When this epoll(7) descriptor is readable, call leadership_read(). */

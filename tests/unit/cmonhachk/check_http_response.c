@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "host/promotion.h"
+#include "scratch.h"
 #include "server/http_response.h"
 #include "unit.h"
 
@@ -276,4 +278,37 @@ TEST_EACH(metrics_are_negotiated, COUNT_OF(collectors))
 	expect("200 OK", open ? "cmonha_build info\n" : "cmonha_build_info gauge\n");
 	ck_assert_int_eq(strstr(body(true), "# EOF") != NULL, open);
 	free(bytes);
+}
+
+TEST_CASE(files)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+static const struct {
+	const char *query;
+	bool is_told;
+} watchers[] = {
+    {"?cluster=2001:db8::200", true},
+    {"?cluster=2001:db8::201", false},
+    {"", true},
+};
+
+TEST_EACH(a_promotion_is_not_told_to_another_cluster, COUNT_OF(watchers))
+{
+	struct cluster *cluster = &config->cluster;
+	struct http_request request =
+	    parse(FORMAT("HEAD /leader%s HTTP/1.0\r\n\r\n", watchers[_i].query));
+
+	cluster->nodes[cluster->node_count++] =
+	    (struct node){.name = "cc1", .roles = NODE_CONTROLLER | NODE_PROXY};
+	address_parse(
+	    "2001:db8::200", &cluster->vips.at[cluster->vips.count++].address);
+	scratch_put(PROMOTION_FILE, "{\"time_ms\": 7}", 0644);
+	node_state_clear(&node);
+	node_state_init(&node, scratch);
+	respond(&request);
+	ck_assert_int_eq(strstr(response.data, "\r\nX-Cmonha-Promoted: 7\r\n") != NULL,
+	    watchers[_i].is_told);
 }

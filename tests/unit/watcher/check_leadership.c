@@ -7,6 +7,7 @@
 #include "base/member.h"
 #include "descriptors.h"
 #include "fake_cmon.h"
+#include "host/promotion.h"
 #include "http/headers.h"
 #include "reported.h"
 #include "unit.h"
@@ -15,6 +16,7 @@
 static struct leadership leadership;
 static const struct node *self;
 static int listener, port;
+static char request[128]; /* the last one that cc1 has received */
 
 /*
  * Lets a second pass in which cc1 has this role, which more headers may follow. Returns
@@ -24,14 +26,14 @@ static bool
 ask(const char *role)
 {
 	struct pollfd wait = {.fd = leadership.events, .events = POLLIN};
-	char request[64];
 	int client;
 
 	leadership_ask(&leadership, reported_cluster, self, port);
 	client = accept(listener, NULL, NULL);
 	ck_assert_int_eq(poll(&wait, 1, PATIENCE), 1);
 	leadership_read(&leadership, reported_cluster);
-	ck_assert_int_gt(read(client, request, sizeof(request)), 0);
+	memset(request, 0, sizeof(request));
+	ck_assert_int_gt(read(client, request, sizeof(request) - 1), 0);
 	dprintf(client, "HTTP/1.1 200 OK\r\nX-Cmonha-Role: %s\r\n\r\n", role);
 	close(client);
 	ck_assert_int_eq(poll(&wait, 1, PATIENCE), 1);
@@ -46,6 +48,15 @@ watch_cc1(void)
 	address_parse("127.0.0.1", &reported_cluster->nodes[0].address);
 	listener = fake_cmon_listen("127.0.0.1", &port);
 	leadership_open(&leadership, NULL);
+}
+
+/* As watch_cc1(), but the watcher is that of cc2. */
+static void
+watch_cc1_from_cc2(void)
+{
+	watch_cc1();
+	reported_cluster->nodes[1].address = self->address;
+	self = &reported_cluster->nodes[1];
 }
 
 TEST_CASE(all)
@@ -145,9 +156,7 @@ TEST_EACH(the_drain_of_another_node_is_remembered_until_its_end, 2)
 	    (long long)time(NULL) + (has_ended ? -3600 : 3600));
 	json_auto_t *names = NULL;
 
-	watch_cc1();
-	reported_cluster->nodes[1].address = self->address;
-	self = &reported_cluster->nodes[1];
+	watch_cc1_from_cc2();
 	ck_assert(ask(drained));
 	ck_assert(!ask(drained));
 	names = leadership_list_drained(&leadership);
@@ -167,4 +176,47 @@ TEST(a_silence_moves_with_its_node)
 	leadership_follow_file(&leadership, reported_cluster, &after);
 	ck_assert_int_eq(leadership.silences[1], 0);
 	ck_assert_int_eq(leadership.silences[2], 40);
+}
+
+#define PROMOTED(time, reason)                                                         \
+	"unknown\r\n" HEADER_PROMOTED ": " #time "\r\n" HEADER_REASON ": " reason
+
+static const struct {
+	int64_t promoted; /* this node */
+	const char *response, *successor;
+} promotions[] = {
+    {100, PROMOTED(200, "serving"), "cc1"},
+    {0, PROMOTED(200, "leader"), "cc1"},
+    {300, PROMOTED(200, "serving"), ""},
+    {NOT_PRIMARY, PROMOTED(200, "serving"), ""},
+    {100, PROMOTED(200, "refused"), ""},
+    {100, PROMOTED(200, "serving") "\r\n" HEADER_DRAINED ": 9000000000", ""},
+};
+
+TEST_EACH(only_a_later_primary_that_can_serve_replaces_this_one, COUNT_OF(promotions))
+{
+	watch_cc1_from_cc2();
+	leadership.promoted = promotions[_i].promoted;
+	ask(promotions[_i].response);
+	ck_assert_str_eq(leadership.successor, promotions[_i].successor);
+}
+
+TEST(a_successor_counts_until_it_reports_no_later_promotion)
+{
+	watch_cc1_from_cc2();
+	ask(PROMOTED(200, "serving"));
+	ask(PROMOTED(200, "refused"));
+	ck_assert_str_eq(leadership.successor, "cc1");
+	ask("unknown\r\n" HEADER_REASON ": serving");
+	ck_assert_str_eq(leadership.successor, "");
+}
+
+TEST(the_request_names_the_cluster)
+{
+	watch_cc1();
+	ask("leader");
+	ck_assert_str_eq(request, "HEAD /leader?cluster=10.0.0.200 HTTP/1.0\r\n\r\n");
+	reported_cluster->vips.count = 0;
+	ask("leader");
+	ck_assert_str_eq(request, "HEAD /leader?cluster=127.0.0.1 HTTP/1.0\r\n\r\n");
 }
