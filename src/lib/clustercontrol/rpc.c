@@ -102,7 +102,7 @@ rpc_replies_here(int port)
 		if (one->port == port)
 			own.address = one->is_any ? address_loopback : one->address;
 	return own.address.family != AF_UNSPEC &&
-	       rpc_ask(&own, RPC_PING, PORT_PROOF_MS).is_from_cmon;
+	       rpc_ask(&own, RPC_PING, REPLY_MS).is_from_cmon;
 }
 
 int

@@ -30,7 +30,10 @@ struct reply rpc_result(const struct transfer *rpc);
 struct reply
 rpc_ask(const struct endpoint *endpoint, const char *path, int milliseconds);
 
-/* Returns whether CMON replies by TLS at that port of this host. */
+/*
+ * Returns whether CMON replies by TLS at that port of this host. A closed port costs no
+ * time, but a silent program costs as much as the slowest controller may take.
+ */
 bool rpc_replies_here(int port);
 
 /* Returns the moved port if this host's CMON has only that, and else rpc_port. */

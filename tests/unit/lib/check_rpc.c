@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/listener.h"
 #include "fake_cmon.h"
 #include "listening.h"
 #include "clustercontrol/rpc.h"
@@ -201,6 +202,21 @@ TEST_EACH(only_the_key_of_a_pin_is_believed, COUNT_OF(pinned))
 		ck_assert_int_eq(
 		    reply.role == ROLE_LEADER, pinned[_i].reason == REASON_LEADER);
 	}
+	listening_stop();
+}
+
+TEST(a_slow_controller_is_found_at_the_moved_port)
+{
+	static struct cluster cluster;
+	int moved;
+
+	tls_server_delay = 3000;
+	/* Another test may have the port above, which must be closed. */
+	do
+		moved = tls_server_start(false);
+	while (listener_is_there(&address_any, moved + 1));
+	cluster.rpc_port = moved + 1;
+	ck_assert_int_eq(rpc_find_port(&cluster), moved);
 	listening_stop();
 }
 

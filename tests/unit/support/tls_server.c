@@ -1,4 +1,5 @@
 #include <openssl/ssl.h>
+#include <poll.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -68,6 +69,8 @@ tls_server_context(bool other_key)
 	return context;
 }
 
+int tls_server_delay;
+
 /* A query ends with the brace of its JSON; a client that only connects sends none. */
 static void
 serve(int fd, const void *context)
@@ -76,6 +79,7 @@ serve(int fd, const void *context)
 	char query[4096];
 	int length = 0, got = 1;
 
+	poll(NULL, 0, tls_server_delay);
 	SSL_set_fd(tls, fd);
 	if (SSL_accept(tls) == 1) {
 		while (got > 0 && length < (int)sizeof(query) &&

@@ -18,6 +18,9 @@ const char *tls_server_identity(bool other_key);
 /* Returns the context of a server with that key. The caller frees it. */
 SSL_CTX *tls_server_context(bool other_key);
 
+/* A server that starts from now on waits so many milliseconds before each handshake. */
+extern int tls_server_delay;
+
 /* Begins to listen, with the other key or not; the port. */
 int tls_server_start(bool other_key);
 
