@@ -350,6 +350,34 @@ tests:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", severity: "warning"}
             exp_annotations:
               summary: 'cc3 of 10.0.0.200 is down, or Prometheus cannot reach its health check: see "cmonha-ui status --cluster" on another node.'
+  - name: the leader reaches neither follower, and only cc3 is running
+    interval: 5s
+    input_series:
+      - series: 'cmonha_peer_reachable{job="cmonha-ui", cluster="10.0.0.200", node="cc1", instance="10.0.0.101:9201", peer="cc2"}'
+        values: '0x60'
+      - series: 'cmonha_peer_reachable{job="cmonha-ui", cluster="10.0.0.200", node="cc1", instance="10.0.0.101:9201", peer="cc3"}'
+        values: '1x11 0x24 1x23'
+      - series: 'cmonha_role{job="cmonha-ui", cluster="10.0.0.200", node="cc2", instance="10.0.0.102:9201", cmonha_role="follower"}'
+        values: '0x60'
+      - series: 'cmonha_role{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201", cmonha_role="follower"}'
+        values: '1x60'
+      - series: 'cmonha_controller_port{job="cmonha-ui", cluster="10.0.0.200", node="cc2", instance="10.0.0.102:9201"}'
+        values: '9501x60'
+      - series: 'cmonha_controller_port{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201"}'
+        values: '9500x60'
+    alert_rule_test:
+      - eval_time: 1m50s
+        alertname: CmonhaFollowerUnreachable
+        exp_alerts: []
+      - eval_time: 2m10s
+        alertname: CmonhaFollowerUnreachable
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", severity: "warning"}
+            exp_annotations:
+              summary: 'The leader of 10.0.0.200 cannot reach TCP port 9500 of cc3, although that controller is running: run "cmonha-ui verify".'
+      - eval_time: 3m10s
+        alertname: CmonhaFollowerUnreachable
+        exp_alerts: []
   - name: versions differ
     interval: 5s
     input_series:

@@ -81,6 +81,8 @@ static const struct family {
 	"HTTP responses to clients that are not allowed."},
     {"connections_dropped", COUNTER, "counters.dropped", NULL,
 	"Connections closed without a response."},
+    {"controller_port", GAUGE, "controller.port", NULL,
+	"The TCP port at which this node's controller has last replied, or else rpc_port."},
     {"controllers", GAUGE, "quorum.controllers", NULL, "Controllers of the cluster."},
     {"controllers_reachable", GAUGE, "quorum.reachable", NULL,
 	"Controllers that this leader reaches, itself included."},

@@ -21,6 +21,7 @@ enum applies { APPLIES_NOTHING, APPLIES_NODE, APPLIES_CLUSTER };
 #define REMEDY_EDIT                                                                    \
 	"see \"cmonha-ui diff\", and if all nodes are to get that edit, run \"cmonha-ui apply --cluster\" on the same node, or without ssh \"cmonha-ui apply\" on each node"
 #define REMEDY_TABLE    "run \"systemctl reload " UNIT_ADDRESS "\""
+#define REMEDY_VERIFY   "run \"cmonha-ui verify\""
 #define REMEDY_NEW_NODE "if it is to serve, run \"cmonha-ui apply\""
 #define REMEDY_DIFFERENCE                                                              \
 	"see in \"cmonha-ui history\" which node was changed last, and if its files are right, run \"cmonha-ui apply --cluster\" on that node"

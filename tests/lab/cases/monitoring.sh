@@ -101,6 +101,13 @@ no_leader_end() { sim "$(cat "$LAB_RUN/hanging")" fault none; }
 two_leaders_begin() { other "$(leader)" >"$LAB_RUN/second"; sim "$(cat "$LAB_RUN/second")" fault claim-leader; }
 two_leaders_end() { sim "$(cat "$LAB_RUN/second")" fault none; }
 
+hidden_follower_begin() {
+	other "$(leader)" >"$LAB_RUN/hidden"
+	node_exec "$(cat "$LAB_RUN/hidden")" nft 'add table inet hidden; add chain inet hidden in { type filter hook input priority 0; }
+		add rule inet hidden in iifname eth1 tcp dport 9501 drop'
+}
+hidden_follower_end() { node_exec "$(cat "$LAB_RUN/hidden")" nft delete table inet hidden; }
+
 nodes_barred_begin() {
 	on_all node_exec nft "add table inet barred; add chain inet barred in { type filter hook prerouting priority 0; }
 		add rule inet barred in iifname eth1 tcp dport { 81, 10002, 10003 } drop
@@ -371,6 +378,7 @@ t_run "CmonhaServiceDisputed: firewalls keep the nodes from the users' ports" al
 t_run "CmonhaDowntime: the outage counts while it lasts" alert CmonhaDowntime no_keepalived
 t_run "CmonhaNoLeader: the leader's controller hangs" alert CmonhaNoLeader no_leader
 t_run "CmonhaTwoLeaders: a second controller says that it is the leader" alert CmonhaTwoLeaders two_leaders
+t_run "CmonhaFollowerUnreachable: a follower's firewall drops its RPC port" alert CmonhaFollowerUnreachable hidden_follower
 t_run "CmonhaVipMissing: keepalived is stopped on every node" alert CmonhaVipMissing no_keepalived
 t_run "CmonhaVipTwice: the active node and the others do not hear each other" alert CmonhaVipTwice partition
 t_run "CmonhaVipMoved: keepalived of the active node is stopped" alert CmonhaVipMoved move

@@ -23,9 +23,7 @@
 #define SILENT 5
 
 /* The ends of lines: what to do. */
-#define NO_DATA                                                                        \
-	": if this lasts longer than an election, run \"cmonhachk\" on the "           \
-	"controllers\n"
+#define NO_DATA ": if this lasts longer than an election, run \"cmonha-ui verify\"\n"
 #define START   "run \"systemctl start cmon\""
 #define RESTART "run \"systemctl restart cmon\""
 #define SWITCH                                                                         \

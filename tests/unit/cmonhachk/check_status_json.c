@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "cluster/finding.h"
+#include "cluster/finding.h"
 #include "server/status_json.h"
 #include "unit.h"
 
@@ -286,7 +287,32 @@ TEST(problem_of_the_controller)
 	    "The controller refuses connections: it is not running on this node, or is still starting");
 	ck_assert_str_eq(
 	    json_string_value(json_object_get(json_array_get(problems, 0), "remedy")),
-	    "run \"systemctl start cmon\"");
+	    "run \"systemctl start cmon\"; if cmon runs, set rpc_port in [check] to its TLS port");
+}
+
+static const struct {
+	enum reason reason;
+	const char *advice;
+} faults[] = {
+    /* The wrong port is silent, as the plain one of CMON 2.4 is, or another program's.
+     */
+    {REASON_TIME_OUT, "rpc_port"},
+    {REASON_NO_ANSWER, "rpc_port"},
+    {REASON_TLS_FAILURE, "rpc_port"},
+    {REASON_HTTP_ERROR, "rpc_port"},
+    {REASON_MALFORMED, "rpc_port"},
+    {REASON_TOO_LARGE, "rpc_port"},
+    {REASON_NO_QUORUM, "run \"cmonha-ui verify\""},
+};
+
+TEST_EACH(problem_leads_to_a_wrong_or_blocked_port, COUNT_OF(faults))
+{
+	AUTO_FREE char *line = NULL;
+
+	verdict.reason = faults[_i].reason;
+	load();
+	line = finding_format(json_array_get(json_object_get(status, "problems"), 0));
+	ck_assert_msg(strstr(line, faults[_i].advice), "%s", line);
 }
 
 /* A leader asks its peers; a follower once did. */
