@@ -173,7 +173,7 @@ ports_add_foreign_users(
 	trusted_users_find(&users, cluster);
 	listeners_read(&now);
 	FOR_EACH_IN (port, &ports)
-		while (users.count < USERS_MAX &&
+		while (users.count < COUNT_OF(users.at) &&
 		       (foreign = trusted_users_find_foreign(
 			    &users, &now, &self->address, *port))) {
 			users.at[users.count++] = foreign->user;

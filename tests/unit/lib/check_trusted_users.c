@@ -51,6 +51,17 @@ TEST(local_users_need_no_server)
 	free(remote);
 }
 
+TEST(the_last_of_32_users_is_trusted)
+{
+	char *end = cluster.listener_users;
+
+	for (int user = 5001; user <= 5032; user++)
+		end += sprintf(end, "%d,", user);
+	trusted_users_find(&users, &cluster);
+	ck_assert(trusted_users_have(&users, PORT, 5032));
+	ck_assert(!trusted_users_have(&users, PORT, 5033));
+}
+
 TEST(server_is_not_waited_for)
 {
 	is_away = true;
