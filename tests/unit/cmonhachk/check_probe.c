@@ -198,6 +198,17 @@ TEST(refusal_is_reported_at_once)
 	expect(ROLE_UNKNOWN, REASON_REFUSED);
 }
 
+/* Only then is a wrong rpc_port a likely cause. */
+TEST_EACH(verdict_says_whether_cmon_has_never_replied, 2)
+{
+	if (_i)
+		run_round();
+	fake_cmon_stop(&own);
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_REFUSED);
+	ck_assert_int_eq(verdict.has_never_replied, !_i);
+}
+
 TEST(next_endpoint_is_for_refusal_alone)
 {
 	struct fake_cmon plain;

@@ -287,13 +287,14 @@ TEST(problem_of_the_controller)
 	    "The controller refuses connections: it is not running on this node, or is still starting");
 	ck_assert_str_eq(
 	    json_string_value(json_object_get(json_array_get(problems, 0), "remedy")),
-	    "run \"systemctl start cmon\"; if cmon runs, set rpc_port in [check] to its TLS port");
+	    "run \"systemctl start cmon\"");
 }
 
 static const struct {
 	enum reason reason;
 	const char *advice;
 } faults[] = {
+    {REASON_REFUSED, "rpc_port"},
     /* The wrong port is silent, as the plain one of CMON 2.4 is, or another program's.
      */
     {REASON_TIME_OUT, "rpc_port"},
@@ -310,6 +311,7 @@ TEST_EACH(problem_leads_to_a_wrong_or_blocked_port, COUNT_OF(faults))
 	AUTO_FREE char *line = NULL;
 
 	verdict.reason = faults[_i].reason;
+	verdict.has_never_replied = true;
 	load();
 	line = finding_format(json_array_get(json_object_get(status, "problems"), 0));
 	ck_assert_msg(strstr(line, faults[_i].advice), "%s", line);

@@ -169,8 +169,7 @@ TEST(no_leader)
 	overview_has("<title>Users are not served (1 problem)</title>");
 	overview_has("<li class=\"critical\"><strong>Critical:</strong> no backend is "
 		     "available: users reach no leader: if this lasts "
-		     "longer than an election, run &quot;cmonhachk&quot; on the "
-		     "controllers</li>");
+		     "longer than an election, run &quot;cmonha-ui verify&quot;</li>");
 	page_lacks("class=\"role good\"");
 	reported_unknown(0, "leader", "ui-down");
 	overview_has("<dd>There is no leader</dd>");
