@@ -35,6 +35,7 @@ measurement_json_make(const struct status *status)
 		    verdict->speaks || (verdict->shown && !config->ui_follows));
 		member_set_bool(all, "leads", verdict->claim == ROLE_LEADER);
 		member_set_integer(all, "reply_age_ms", now - verdict->at);
+		member_set_bool(all, "has_slow_web_ui", verdict->slow_port != 0);
 		member_set_bool(all, "lacks_leader",
 		    config->ui_follows && !verdict->reaches_leader &&
 			now - status->counters->started > FOLLOW_MEMORY_MS);
