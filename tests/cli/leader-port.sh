@@ -20,4 +20,4 @@ exits 0 cc1 /usr/lib/hosts/cmon-simctl fault claim-leader
 alone cc1 check.quorum=no ui.rpc_address=yes
 exits 0 cc1 cmonha-ui apply
 eventually "cc1 gets the virtual IP" holds cc1
-cases Replies Reads ChangedPassword Leavers Slow
+cases Replies Reads ChangedPassword Leavers Abandoned Slow

@@ -407,6 +407,43 @@ class Leavers(Case):
             self.assertEqual(receive(bystander)[0], 200)
 
 
+class Abandoned(Case):
+    """The client never closes a connection unless the response tells it to, like ccmgr."""
+
+    READ = b'{"operation":"getAllClusterInfo"}'
+
+    def is_kept(self, address: Address, path: str, body: bytes) -> bool:
+        connection = send(address, path, body)
+        self.addCleanup(connection.close)
+        with http.client.HTTPResponse(connection) as response:
+            response.begin()
+            response.read()
+        if response.will_close:
+            connection.close()
+        return not response.will_close
+
+    def test_single_use_requests(self) -> None:
+        wrong = b'{"operation":"authenticateWithPassword","user_name":"stranger","password":"wrong"}'
+        # The leader port refuses the second login by itself.
+        for path, body in (("/v2/auth", wrong), ("/v2/auth", wrong), ("/v2/users", b'{"operation":"whoAmI"}'),
+                           ("/v2/info", b'{"operation":"ping"}'), ("/v2/cmon-ssh/index.html", b"")):
+            with self.subTest(path=path):
+                self.assertFalse(self.is_kept(LEADER_PORT, path, body))
+        self.assertTrue(self.is_kept(LEADER_PORT, "/v2/clusters", self.READ))
+
+    def test_any_other_request(self) -> None:
+        for address, half_of_limit in ((RPC_ADDRESS, 125), (LEADER_PORT, 650)):
+            kept = sum(self.is_kept(address, "/v2/clusters", self.READ) for _ in range(half_of_limit + 20))
+            self.assertIn(kept, range(half_of_limit - 10, half_of_limit + 1))
+
+    def test_connections_to_the_controller(self) -> None:
+        for number in range(130):
+            login = {"operation": "authenticateWithPassword", "user_name": f"visitor{number}", "password": "wrong"}
+            self.is_kept(LEADER_PORT, "/v2/auth", json.dumps(login).encode())
+        listing = subprocess.check_output(["ss", "-Htn", "state", "established", "sport", ":9501"])
+        self.assertLess(len(listing.splitlines()), 115)
+
+
 class Slow(Case):
     def test_a_request_outlasts_a_reload(self) -> None:
         sim("habit", "delay=7000")
