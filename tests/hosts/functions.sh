@@ -202,6 +202,22 @@ did() {
 # events HOST: prints the events of its units, and forgets them.
 events() { host exec "$1" sh -c 'cat /run/systemd/events 2>/dev/null; : >/run/systemd/events'; }
 
+# logged_changes HOST [FILTER…]: since the last call, its syslog has got one line of JSON for each of these conditions of jq, and no other.
+logged_changes() {
+	target=$1 conditions="length == $(($# - 1))" position=0
+	shift
+	for each; do conditions="$conditions and (.[$position] | $each)" position=$((position + 1)); done
+	# The daemon keeps the order of the messages, so it has written all earlier ones once this mark is there.
+	mark=mark-$(date +%s%N)
+	is "$target has a syslog" host exec "$target" logger --socket-errors=on "$mark"
+	eventually "the syslog of $target is written" grep -q "$mark" "$HOSTS/$target/syslog"
+	sed -n 's/^<[0-9]*>cmonha-ui\[[0-9]*\]: {/{/p' "$HOSTS/$target/syslog" >all-changes
+	touch "$target.changes"
+	tail -n "+$(($(wc -l <"$target.changes") + 1))" all-changes >new-changes
+	mv all-changes "$target.changes"
+	is "$target has logged $# changes: $(echo "$*" | tr -d '\n\t')" jq -e -s "$conditions" new-changes
+}
+
 # hurried STATUS HOST COMMAND…: like `exits`, but the program's pauses take no time; see hurry.c.
 hurried() {
 	wanted=$1 target=$2
