@@ -42,6 +42,11 @@ says out "applied generation 2: allow"
 exits 0 cc3 env SUDO_USER=bob cmonha-ui rollback
 exits 0 cc1 env SUDO_USER=carol cmonha-ui drain --for 1h30m --reason "new <disk>"
 exits 0 cc1 env SUDO_USER=carol cmonha-ui undrain
+logged_changes cc3 '.author == "alice" and .change == "first apply"' \
+	'.kind == "apply" and .author == "bob on cc1" and .settings == {"[check] allow": "10.0.0.50,10.0.0.51"}' \
+	'.kind == "rollback" and .author == "bob" and .generation == 1 and .change == "allow"'
+logged_changes cc1 '.kind == "apply"' '. == {kind: "drain", node: "cc1", author: "carol", duration_ms: 5400000, reason: "new <disk>"}' \
+	'.kind == "undrain"'
 # The watchers record the move in their own time.
 for text in "cc1 gave up the virtual IP" "cc2 took the virtual IP"; do
 	eventually "the move is recorded" tells cc2 ".text | startswith(\"$text\")"
@@ -119,6 +124,8 @@ exits 0 cc3 sh -c 'echo "# edited" >>/etc/cmonha-ui/watch.conf && systemctl star
 exits 0 cc3 cmonha-ui history --since 5m
 says out "cc3 failed to apply the cluster file, by dave"
 says out "cc3 applied generation 4 (watch.conf): this node's interface or network"
+logged_changes cc3 '.change == "started cmonha-ui-check.socket"' '.kind == "apply-failed" and .author == "dave"' \
+	'.change == "watch.conf" and (.trigger | contains("interface or network"))'
 
 # A renewed certificate makes no generation, and is a change all the same.
 certify() { exits 0 cc3 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=ui \

@@ -1,8 +1,10 @@
 #include "apply/recovery.h"
 
 #include "apply/activation.h"
+#include "apply/changelog.h"
 #include "apply/generation.h"
 #include "compat/journal.h"
+#include "deploy/audit.h"
 #include "deploy/managed_file.h"
 #include "deploy/systemd.h"
 #include "plan/applied.h"
@@ -157,8 +159,37 @@ recover(const struct machine *machine, struct scope *scope, bool at_start)
 	return result;
 }
 
+/* The interrupted command has logged nothing, so this is the only trace of its change.
+ */
+static enum recovery
+recover_and_log(const struct machine *machine, struct scope *scope, bool at_start)
+{
+	AUTO_FREE struct applied *applied = NULL;
+	json_auto_t *settings = NULL;
+	AUTO(text) abandoned = {0};
+	enum recovery result;
+
+	file_read_below(machine->root, CLUSTER_FILE_APPLIED, &abandoned);
+	result = recover(machine, scope, at_start);
+	if (result <= RECOVERY_NONE)
+		return result;
+	applied = applied_read(machine->root);
+	settings = changelog_compare_settings(machine, &abandoned);
+	audit_log(machine, &(struct audit_entry){.kind = "rollback",
+			       .self = applied->self,
+			       .trigger = "an apply or a removal was interrupted",
+			       .settings = settings});
+	return result;
+}
+
 enum recovery
 recovery_run(const struct machine *machine, struct scope *scope)
+{
+	return recover_and_log(machine, scope, false);
+}
+
+enum recovery
+recovery_undo_own(const struct machine *machine, struct scope *scope)
 {
 	return recover(machine, scope, false);
 }
@@ -169,7 +200,7 @@ recovery_run_at_start(const struct machine *machine)
 	enum recovery result;
 
 	systemd_set_jobs(JOBS_QUEUED);
-	result = recover(machine, WHOLE_SCOPE, true);
+	result = recover_and_log(machine, WHOLE_SCOPE, true);
 	systemd_set_jobs(JOBS_AWAITED);
 	return result;
 }

@@ -30,9 +30,12 @@ bool recovery_is_interrupted(const struct machine *machine);
 /* If it is interrupted itself, it is still due. The caller holds the machine's lock. */
 enum recovery recovery_run(const struct machine *machine, struct scope *scope);
 
+/* The same for the caller's own failed change, which the caller reports to syslog. */
+enum recovery recovery_undo_own(const struct machine *machine, struct scope *scope);
+
 /*
- * The same while HAProxy's unit starts, after a loss of power for instance: HAProxy
- * reads the files in a moment, and the other services are not waited for.
+ * recovery_run() while HAProxy's unit starts, after a loss of power for instance:
+ * HAProxy reads the files in a moment, and the other services are not waited for.
  */
 enum recovery recovery_run_at_start(const struct machine *machine);
 

@@ -45,6 +45,7 @@ renew_certificate(const struct machine *machine)
 	if (update.why.length)
 		log_warnx(
 		    "the certificate is not renewed: %s", text_string(&update.why));
+	served_certificate_log_renewal(machine, &update, false);
 	close_descriptor(&lock);
 }
 

@@ -16,7 +16,8 @@
 
 #define REPEAT_MS       60000
 #define RECENT_MAX      8
-#define SYSLOG_LINE_MAX 8192 /* the default limit of rsyslog */
+#define SYSLOG_LINE_MAX 8192           /* the default limit of rsyslog */
+#define SYSLOG_HEAD     "<%d>%s[%d]: " /* facility and priority, tag, process */
 
 static const char *program_name;
 static bool use_syslog, limits_repeats;
@@ -29,30 +30,55 @@ log_to_stderr(const char *program)
 	use_syslog = false;
 }
 
+static int
+open_syslog(void)
+{
+	if (syslog_socket < 0)
+		syslog_socket = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	return syslog_socket;
+}
+
 void
 log_to_syslog(const char *program)
 {
 	program_name = program;
 	use_syslog = true;
 	/* It is opened now, because a lack of descriptors must be logged too. */
-	if (syslog_socket < 0)
-		syslog_socket = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	open_syslog();
 }
 
 /*
  * syslog(3) waits for as long as the journal hangs, whereas this loses the line. The
  * socket is not connected, so it also reaches a journal that has been restarted.
  */
+static int
+send_line(const char *line)
+{
+	static const struct sockaddr_un journal = {AF_UNIX, LOG_SOCKET};
+
+	return sendto(syslog_socket, line, strlen(line), MSG_DONTWAIT,
+		   (const struct sockaddr *)&journal, sizeof(journal)) < 0
+		   ? -1
+		   : 0;
+}
+
 static void
 send_to_syslog(int priority, const char *message, const char *reason)
 {
-	static const struct sockaddr_un journal = {AF_UNIX, "/dev/log"};
 	char line[SYSLOG_LINE_MAX];
 
-	snprintf(line, sizeof(line), "<%d>%s[%d]: %s%s%s", LOG_DAEMON | priority,
+	snprintf(line, sizeof(line), SYSLOG_HEAD "%s%s%s", LOG_DAEMON | priority,
 	    program_name, getpid(), message, reason ? ": " : "", reason ? reason : "");
-	sendto(syslog_socket, line, strlen(line), MSG_DONTWAIT,
-	    (const struct sockaddr *)&journal, sizeof(journal));
+	send_line(line);
+}
+
+int
+log_send(const char *tag, int priority, const char *message)
+{
+	AUTO_FREE char *line = format_string(
+	    SYSLOG_HEAD "%s", LOG_DAEMON | priority, tag, getpid(), message);
+
+	return open_syslog() < 0 ? -1 : send_line(line);
 }
 
 void

@@ -1,7 +1,7 @@
 /*
  * Messages: to standard error for cmonha-ui, to syslog for cmonhachk. On standard error
  * they may have any length. For syslog they are cut at 8 KiB, and lost if the journal
- * has no room. Only log_fatal() exits; errno is unchanged after every other call.
+ * has no room. Only log_fatal() exits; the other messages leave errno unchanged.
  */
 #ifndef CMONHA_BASE_LOG_H
 #define CMONHA_BASE_LOG_H
@@ -31,6 +31,13 @@ void log_limit_repeats(void);
 int log_warn(const char *format, ...) PRINTF_LIKE(1, 2);
 int log_warnx(const char *format, ...) PRINTF_LIKE(1, 2);
 void log_info(const char *format, ...) PRINTF_LIKE(1, 2);
+
+/*
+ * Sends a whole line to syslog under that tag, wherever the messages go. It does not
+ * wait. Returns 0, or -1 with errno if LOG_SOCKET is missing or has no room.
+ */
+#define LOG_SOCKET "/dev/log"
+int log_send(const char *tag, int priority, const char *message);
 
 /* Reports an error (LOG_CRIT) and exits with `status`, one of sysexits(3). */
 _Noreturn void log_fatal(int status, const char *format, ...) PRINTF_LIKE(2, 3);
