@@ -53,6 +53,23 @@ responses() {
 }
 counts() { [ "$(responses "$1")" = "$2" ]; }
 
+# Neither a request without a password nor one with the right password is a failure. A script that keeps failing gets five lines, at
+# a priority that no failed request has. Another client's line ends the series, so that all earlier ones are written by then.
+wrong_passwords() {
+	page=https://10.0.0.101:9600/
+	ask 401 $page
+	ask 200 $page -u "stats:$(host exec cc1 sed -n 's/^stats //p' /etc/cmonha-ui/stats.passwords)"
+	ask 401 $page -u hush:hush
+	exits 0 client curl -sk -m 60 -u admin:hush "$page?[1-40]"
+	exits 0 cc1 curl -sk -m 60 -u stats:hush $page
+	eventually "another client is still logged" has_login_failure '<5>login failed: client=10.0.0.101 port=9600 user=stats failures=1$'
+	says logins '<5>login failed: client=10.0.0.50 port=9600 user=- failures=1'
+	says logins '<5>login failed: client=10.0.0.50 port=9600 user=admin failures=5'
+	# HAProxy's rate is a sliding average, which admits one more line at the turn of its period.
+	is "the script's other failures get no lines" test "$(wc -l <logins)" -le 8
+}
+has_login_failure() { journal | grep 'login failed: ' >logins && grep -q "$1" logins; }
+
 seen=0
 HOSTS_ELECTIONS=no LAB_UI=ccmgr host up cc1
 exits 0 cc1 systemctl start cmon cmon-proxy
@@ -77,6 +94,7 @@ set_up ui.forward=81:443 ui.rpc_address=yes
 label="without /tcp"
 LINE='request failed: client=10.0.0.50'
 ask 401 http://10.0.0.101:9600/metrics
+wrong_passwords
 succeed
 if host exec cc1 haproxy -vv | grep -qF +PROMEX; then
 	eventually "the exporter counts the user's requests alone" counts 2xx 20
@@ -103,4 +121,4 @@ eventually "the job arrives" has_jobs 3
 kill -KILL "$(host exec cc1 systemctl show --property=MainPID cmon)"
 wait
 logged '<3>request failed: client=rpc_address method=POST status=501 node=cc1 ms=[0-9]+ cause=outcome-unknown state=.. path=/v2/jobs$'
-is_not "no query, body or cookie is logged" grep 'failed: .*hush' journal
+is_not "no query, body, cookie or password is logged" grep 'failed: .*hush' journal
