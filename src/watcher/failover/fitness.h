@@ -2,15 +2,16 @@
  * Decides whether this node may have the virtual IP. It is the one place in which all
  * reasons against that come together.
  *
- * keepalived runs the VRRP election, but knows nothing of HAProxy, of a drain or of a
- * defect. It tracks a file (vrrp/vrrp_directory.h), and goes into the FAULT state while
- * that file says "unfit". This module computes what the file must say, and keeps the
- * reason for the log and for `status`. Some reasons are the results of other modules,
- * such as impairment.h and holders.h.
+ * keepalived runs the VRRP election, but knows nothing of HAProxy, of maintenance (a
+ * "drain") or of a defect. It tracks a file (vrrp/vrrp_directory.h), and goes into the
+ * FAULT state while that file says "unfit". This module computes what the file must
+ * say, and keeps the reason for the log and for "cmonha-ui status". Some reasons are
+ * the results of other modules, such as impairment.h and holders.h.
  *
- * For example, cc1 is active, and its HAProxy hangs at 0 s. The watcher's next query,
- * at 1 s at the latest, has had no answer 2 s later. The file becomes "unfit",
- * keepalived resigns, and cc2 takes over. cc1 is fit again when its HAProxy answers.
+ * For example, cc1 is active, and its HAProxy hangs at 0 s. The watcher, the daemon
+ * that this module belongs to, queries HAProxy every second. Its next query, at 1 s at
+ * the latest, has had no answer 2 s later. The file becomes "unfit", keepalived
+ * resigns, and cc2 takes over. cc1 is fit again when its HAProxy answers.
  *
  * A node whose link was down stays unfit until it reaches another node, or for 5 s. A
  * switch may forward no frames for some seconds after a link has come up (spanning

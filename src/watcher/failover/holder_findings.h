@@ -4,10 +4,10 @@
  * holders.h finds out by ARP which machines have the address, and keeps this node from
  * becoming one more. That prevents harm, but it does not remove the cause, and no log
  * of keepalived shows it. This module turns the same knowledge into findings, which are
- * the problems that `status` and monitoring show, each with its remedy.
+ * the problems that "cmonha-ui status" and monitoring show, each with its remedy.
  *
  *   foreign-holder   A machine that does not run cmonha-ui has the address.
- *   unlisted-holder  A node that this cluster file does not list as a proxy has it.
+ *   unlisted-holder  A node that this cluster file does not list as a VRRP peer has it.
  *   two-holders      Two nodes have it at once.
  *   unheard-holder   A peer has it, but this node receives no usable VRRP from it.
  *   stray-address    This node is a standby, but has the address on an interface.

@@ -5,9 +5,9 @@
  * keepalived ignores advertisements that do not match its configuration, and never sees
  * those that a firewall drops. So a standby would elect itself beside a working active
  * node, for example while a new router ID or VRRP version is applied node by node. ARP
- * (or neighbour discovery, for IPv6) still works then, so the watcher uses it to ask
- * who has the address. This module evaluates the answers, and sets `gives_way` if
- * keepalived must go into the FAULT state.
+ * (or neighbour discovery, for IPv6) still works then, so the watcher, our daemon
+ * beside keepalived, uses it to ask who has the address. This module evaluates the
+ * answers, and sets `gives_way` if keepalived must go into the FAULT state.
  *
  * An answer alone is no reason to give way, or any misconfigured host could keep all
  * nodes from serving. A holder counts as a "rival" if all of this is true:
@@ -16,7 +16,8 @@
  *  - It announces the address every second by gratuitous ARP. A node does that only
  *    while its keepalived runs and its HAProxy works.
  *  - It is a node. Either it also answers for a peer's address, or it asks who has the
- *    virtual IP while it has that address itself, which only our watcher does.
+ *    virtual IP while it has that address itself, which no program but our watcher
+ *    does.
  *
  * For example, cc1 is active, and at 0 s a firewall begins to drop its advertisements
  * to cc2. cc2's keepalived would elect itself at 2.5 s. At 1.6 s, after two thirds of

@@ -1,7 +1,7 @@
 /*
- * Decides when the watcher reloads or restarts a running keepalived. systemd restarts
- * only a keepalived that has exited, but a running one can also be unable to take over
- * or to let go. The reason for the action is called its "ailment":
+ * Decides when to reload or restart a running keepalived. systemd restarts only a
+ * keepalived that has exited, but a running one can also be unable to take over or to
+ * let go. The reason for the action is called its "ailment":
  *
  *  - keepalived stays in the FAULT state although the node is fit (fitness.h). Versions
  *    2.1 to 2.3 do so if the node's address was missing at their start. A reload helps.

@@ -7,7 +7,7 @@
  * it was the master, or it has heard no advertisements and elected itself. Of two
  * masters the higher priority wins, so the address would move a second time and break
  * users' connections. The returning node cannot prevent that, because its keepalived
- * advertises before its watcher can act.
+ * advertises before this code, which runs in a daemon beside it, can act.
  *
  * So the active node prepares instead. While a peer is silent, and for a short time
  * after it is heard again, the active node keeps its own priority above that peer's.
@@ -15,14 +15,15 @@
  *
  *  1. At 0 s the virtual machine of cc1, the active node, is frozen.
  *  2. At 1.5 s cc2 and cc3 count cc1 as absent, since its heartbeats are missing.
- *  3. At 2.5 s keepalived elects cc2, whose watcher then raises its priority to 181.
+ *  3. At 2.5 s keepalived elects cc2, which then raises its priority to 181.
  *  4. At 60 s cc1 resumes as a master with 180, hears 181, and becomes a backup.
  *  5. About 3 s later cc2 returns to 140.
  *
  * A node that was absent itself must not do the same, although it too finds its peers
- * silent. It recognizes a freeze by a gap in its own ticks. It recognizes a lost
- * network by losing most of the nodes at once. With only two nodes left, neither can
- * tell who was cut off, and the configured priorities decide.
+ * silent. It recognizes a freeze because 1.5 s or more have passed between two calls of
+ * stickiness_pass(). It recognizes a lost network by losing most of the nodes at once.
+ * If only two nodes were running and they lose each other, neither can tell who was cut
+ * off, and the configured priorities decide.
  *
  * The module does no I/O and reads no clock, so that tests/model can explore all its
  * states. vrrp_priority.h supplies the input, and passes the result to keepalived.
@@ -35,7 +36,8 @@
 #include <stdint.h>
 
 /*
- * A configured priority above this one is lowered, to leave room for raising another.
+ * Configured priorities above this one are lowered to it, or just below it so that the
+ * nodes keep their order. That leaves room to outrank them.
  */
 #define STICKINESS_CEILING 250
 
@@ -53,12 +55,16 @@
 struct stickiness_peer {
 	/*
 	 * Each sign of life sets this timer to twice STICKINESS_SILENCE_MS. The peer is
-	 * present in the first half of that time, and has just been lost in the second.
+	 * present while more than half of that is left. After that it counts as
+	 * recently lost until the timer ends, which shows whether most nodes were lost
+	 * at once.
 	 */
 	int presence_ms;
 	/*
-	 * The peer may be a master while this timer runs. The timer stands still while
-	 * the peer is absent.
+	 * While this is above 0, the peer may be a master, and must be outranked. It is
+	 * set to `convergence_ms` when the peer advertises or becomes absent, and
+	 * counts down only while the peer is present and not active. That is the wait
+	 * of step 5 above.
 	 */
 	int rival_ms;
 	/* The priority in the peer's last advertisement, while it may be a master. */
@@ -77,12 +83,20 @@ struct stickiness_peer {
 /* The state of this node. It starts zeroed. */
 struct stickiness {
 	/*
-	 * Two masters that can hear each other again need at most this long to agree.
+	 * A constant that depends on the advertisement interval: two masters that hear
+	 * each other again have agreed on one after this time.
 	 */
 	int convergence_ms;
-	/* An active node keeps its present priority until this timer has run out. */
+	/*
+	 * An active node does not change its priority while this timer runs. It is
+	 * started when this node was absent itself, or hears a master that outranks it,
+	 * so that this node does not take the address from one that has stayed.
+	 */
 	int hold_down_ms;
-	/* The configured priority of the last peer that was still present. */
+	/*
+	 * The configured priority of the last peer that was present. It breaks the tie
+	 * when the last two nodes lose each other.
+	 */
 	uint8_t last_peer_priority;
 	/* The caller sets this to this node's priority in the cluster file. */
 	uint8_t configured;

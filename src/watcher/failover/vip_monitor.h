@@ -1,6 +1,8 @@
 /*
- * Does the network I/O for three modules that decide about the virtual IP, and which do
- * none themselves so that they can be tested in every order of events.
+ * Does the network I/O for three modules that decide about the virtual IP. They belong
+ * to the watcher, our daemon that steers keepalived on each node, and do no I/O
+ * themselves so that they can be tested in every order of events. A cluster may have
+ * several virtual IPs, which move together.
  *
  *   packets                          go to            which decides
  *   VRRP advertisements, ARP or NDP  holders.h        whether another node has the
@@ -15,8 +17,10 @@
  *
  * For example, cc1 is active, but its keepalived sends wrong checksums, as that of
  * Ubuntu 22.04 does. The monitor on cc2 does not pass those advertisements on, and
- * notes the sender for `status`. holders.h then has it ask by ARP who has the virtual
- * IP. cc1 answers, so cc2 stays a standby.
+ * notes the sender for "cmonha-ui status". holders.h finds that no advertisement
+ * arrives, and makes the monitor ask by ARP who has the virtual IP. cc1 answers. The
+ * watcher therefore puts the keepalived of cc2 into the FAULT state before it can elect
+ * itself.
  *
  * No function blocks.
  */
@@ -34,30 +38,34 @@ struct vip_monitor {
 	struct vrrp_instance instance;
 	struct holders holders;
 	struct vrrp_priority priority;
-	struct neighbour_link link;
+	struct neighbour_link link; /* the sockets for ARP and NDP */
 	struct heartbeats heartbeats;
 	/*
-	 * The caller sets this while the host has the node's own address. A host
-	 * without it, such as a clone, must not act as the node, and sends only ARP
-	 * probes for the virtual IPs, which name no sender.
+	 * The caller sets this while the machine has the fixed IP address that the
+	 * cluster file gives this node. A copy of the node's disk that was started at
+	 * another address must not act as the node. It sends only ARP probes for the
+	 * virtual IPs, which name no sender.
 	 */
 	bool may_speak;
-	int heartbeat_link;  /* the socket for broadcast heartbeats, or -1 */
-	int holder_priority; /* the priority in the last advertisement */
-	int adverts;         /* the socket for IP protocol 112, or -1 */
-	unsigned interface;  /* the index of the opened interface */
+	int heartbeat_link; /* the socket for broadcast heartbeats, or -1 */
+	/* The priority in the last advertisement that keepalived has accepted. */
+	int holder_priority;
+	int adverts;        /* the socket for IP protocol 112, or -1 */
+	unsigned interface; /* the index of the opened interface */
 	/*
 	 * The number of machines that have a virtual IP, and are not known to be peers.
 	 */
 	size_t nameless;
 	/*
-	 * A node that has resigned keeps the address for some seconds, and may still
-	 * answer for it until this time.
+	 * A peer that has resigned, by advertising the priority 0, keeps the address
+	 * for some seconds. Until this time its ARP answers are not reported as a
+	 * conflict.
 	 */
 	clock_ms_t handover;
 	/*
-	 * When the active node resigns, another must have taken over by this time. It
-	 * is 0 while no election is awaited.
+	 * When the active node resigns, another must have taken over by this time. If
+	 * none has, this node's keepalived hangs, and is restarted. The time is 0 while
+	 * no election is awaited.
 	 */
 	clock_ms_t election_due;
 	/*
@@ -65,19 +73,24 @@ struct vip_monitor {
 	 * show which peer has a holder's MAC address.
 	 */
 	clock_ms_t next_names;
-	/* The last sender of a wrong checksum, and when that advertisement expires. */
+	/*
+	 * The last sender of a wrong checksum, and the time until which that is
+	 * reported.
+	 */
 	struct address garbling_peer;
 	clock_ms_t garbled_until;
 };
 
+/* The initial value of a struct vip_monitor. */
 #define VIP_MONITOR_CLOSED                                                             \
 	{                                                                              \
 		.link.fds = {-1, -1}, .adverts = -1, .heartbeat_link = -1              \
 	}
 
 /*
- * Opens the sockets for a new VRRP instance or interface. Returns 0, or -1 with errno
- * set. After a failure no holder is found, and keepalived decides alone.
+ * Closes the sockets, and opens them again for a new VRRP instance or interface.
+ * Returns 0, or -1 with errno set. After a failure no other machine with the address is
+ * found, and keepalived decides alone.
  */
 int vip_monitor_open(struct vip_monitor *monitor, const struct settings *settings);
 
@@ -88,7 +101,10 @@ int vip_monitor_open(struct vip_monitor *monitor, const struct settings *setting
 void vip_monitor_run(
     struct vip_monitor *monitor, const struct settings *settings, bool is_active);
 
-/* Sends the heartbeat to each peer, and also broadcasts it if a node needs that. */
+/*
+ * Sends the heartbeat to each peer by IP. It is also broadcast as an Ethernet frame
+ * while some node misses the heartbeats by IP.
+ */
 void vip_monitor_send_heartbeat(const struct vip_monitor *monitor,
     const struct settings *settings, const struct heartbeat *heartbeat);
 

@@ -4,7 +4,8 @@
  * While another node is absent, the active node raises its priority, so that the absent
  * node cannot take the virtual IP when it returns as a master. stickiness.h makes that
  * decision, but does no I/O. This module gives it the priorities of the cluster file,
- * and the peers' heartbeats and advertisements.
+ * the peers' advertisements, and the heartbeats that the nodes send each other every
+ * second.
  *
  * keepalived has no command that changes a priority, and a reload for each change would
  * be slow. But keepalived.conf has a `track_file` with weight 1, and keepalived adds
@@ -14,7 +15,8 @@
  *
  * The raised priority can still lose, as when cc1 has a customized keepalived.conf with
  * a priority of 254. Each such loss breaks users' connections, so three losses within
- * ten minutes are reported as the problem "flapping".
+ * ten minutes are reported as the problem "flapping", which "cmonha-ui status" and
+ * monitoring show.
  */
 #ifndef CMONHA_FAILOVER_VRRP_PRIORITY_H
 #define CMONHA_FAILOVER_VRRP_PRIORITY_H

@@ -5,24 +5,26 @@
  * With "vip = none" there is no virtual IP, no keepalived and no nftables table. A load
  * balancer sends users to every proxy that passes its health check, which HAProxy
  * answers (conf/haproxy/ready.cfg). This module then does the job that impairment.h
- * does for a virtual IP. Heartbeats do not cross routers, so the watchers learn each
- * other's state from a header of the nodes' health checks (host/balancer.h).
+ * does for a virtual IP. The proxies' heartbeats do not cross routers, so each proxy
+ * learns the others' states over HTTP, from the daemon cmonhachk on each node
+ * (host/balancer.h).
  *
- * It would be simplest to fail the balancer's check at any defect. But while CMON has
- * no leader, all proxies have the same defect. The balancer would then have no server,
- * and users would get its error in place of our page that explains the election. So a
- * proxy withdraws only if another one may be better:
+ * It would be simplest to fail the balancer's check at any defect. But while
+ * ClusterControl's controllers are electing a leader, no proxy has a usable backend, so
+ * all have the same defect. The balancer would then have no server, and users would get
+ * its error in place of our page that explains the election. So a proxy withdraws only
+ * if another one may be better:
  *
  *  - Another proxy reports that it is healthy. For example, from 0 s a firewall keeps
  *    cc1 from reaching any web UI, while cc2 goes on reporting no defect. At 5 s cc1
  *    sets `yields`, fails the balancer's check, and loses its users. The delay gives
  *    cc2 time to report the defect too, if both share it.
- *  - Or this proxy cannot reach so many nodes that they may have a leader among
+ *  - Or this proxy cannot reach so many nodes that they may have elected a leader among
  *    themselves. It then withdraws at once, since no report can arrive.
  *
  * The proxy passes the check again as soon as its defect or that reason has ended. For
- * `status` and the history, every proxy that passes counts as an active node. The
- * module does no I/O.
+ * "cmonha-ui status" and the history, every proxy that passes counts as an active node.
+ * The module does no I/O.
  */
 #ifndef CMONHA_FAILOVER_WITHDRAWAL_H
 #define CMONHA_FAILOVER_WITHDRAWAL_H

@@ -1,13 +1,15 @@
 /*
- * Keeps users away from a web UI that this proxy's HAProxy cannot reach, although that
- * node's health check calls it healthy.
+ * Keeps users away from a backend that this node's HAProxy cannot reach, although its
+ * health check passes. The backends are the web UIs of ClusterControl, one on each
+ * node.
  *
  * HAProxy checks a node at port 9201, but sends users to its port 443. If a firewall
  * closes only port 443 between two nodes, the server stays UP, and its users get
- * errors. The watcher's test connections (prober.h) find that out. This module then
- * enters the node into a stick table of HAProxy, and a rule of the health check fails
- * for every node in that table. An entry expires after 5 s unless it is renewed, so
- * nothing stays excluded when the watcher dies.
+ * errors. The watcher, the daemon that this module belongs to, finds that out by test
+ * connections (prober.h). This module then enters the node into a stick table of
+ * HAProxy, and a rule of the health check fails for every node in that table. An entry
+ * expires after 5 s unless it is renewed, so nothing stays excluded when the watcher
+ * dies.
  *
  * For example, from 0 s the firewall of cc3 drops cc1's connections to port 443. cc1's
  * next round of tests begins within 9 s, and fails 4 s later. One more round follows at

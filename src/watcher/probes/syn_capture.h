@@ -1,6 +1,6 @@
 /*
- * Captures the TCP handshakes at the users' ports of the virtual IPs, from which
- * syn_monitor.h concludes whether users can connect.
+ * Captures the TCP handshakes at those ports of the virtual IPs at which HAProxy takes
+ * users, such as 443. From these syn_monitor.h concludes whether users can connect.
  *
  * A connection that the host's firewall drops never reaches HAProxy, and appears in
  * none of its counters. A packet socket, however, sees a SYN before the firewall does.
@@ -16,15 +16,18 @@
 #include "cluster/cluster.h"
 
 struct syn {
-	struct address client;
-	int port;       /* the port of the virtual IP */
-	bool is_answer; /* it is this node's SYN-ACK */
+	struct address client; /* without its port: clients are tracked by address */
+	int port;              /* the port of the virtual IP */
+	bool is_answer;        /* it is this node's SYN-ACK */
 };
 
-/* Returns a socket for all interfaces but loopback, or -1 with errno set. */
+/*
+ * Returns a socket for all interfaces but loopback, or -1 with errno set. Its filter
+ * has the cluster's addresses and ports, so a new cluster file needs a new socket.
+ */
 int syn_capture_open(const struct cluster *cluster);
 
-/* Returns false if there is no packet. */
+/* Reads the next packet. Returns false if none is waiting, or after an error. */
 bool syn_capture_read(int fd, struct syn *syn);
 
 #endif
