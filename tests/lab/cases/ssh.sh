@@ -5,7 +5,7 @@
 ssh_between_nodes() {
 	local node key=$LAB_RUN/ssh-key
 	[ ! -e "$LAB_RUN/known_hosts" ] || return 0
-	unpack_on_nodes openssh-server sudo
+	unpack_on_nodes openssh-server openssh-client sudo
 	on_all node_exec sh -ec 'useradd --system sshd; cp /usr/share/openssh/sshd_config /etc/ssh/
 		ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key; rm /etc/init.d/ssh; systemctl enable ssh.service'
 	for node in $(node_names); do

@@ -25,7 +25,6 @@ prepare() {
 	quietly unpack_on_nodes sudo-rs rust-coreutils
 	on_all replace_programs
 	on_all add_operator
-	on_all node_exec sh -c 'echo "%sudo ALL = (ALL:ALL) ALL" >/etc/sudoers'
 }
 
 installation() {
@@ -44,7 +43,7 @@ refusals() {
 	exits 0 cc2 gpasswd --delete dba sudo
 	types 69 'cmonha-ui apply --cluster' "$PASSWORD"
 	said '^cc2: cannot become root .*let sudo run "/usr/sbin/cmonha-ui hook cluster-agent"'
-	node_exec cc2 sh -c 'cat >>/etc/sudoers' <<<'dba ALL = (root) NOPASSWD: /usr/sbin/cmonha-ui hook cluster-agent'
+	node_exec cc2 sh -c 'cat >/etc/sudoers.d/dba' <<<'dba ALL = (root) NOPASSWD: /usr/sbin/cmonha-ui hook cluster-agent'
 	types 0 'cmonha-ui apply --cluster' "$PASSWORD"
 }
 
