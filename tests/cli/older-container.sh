@@ -26,6 +26,9 @@ give_nft cc1 cc2 cc3
 give_certificate cc1 cc2 cc3
 for node in $NODES; do
 	dpkg-deb --fsys-tarfile "$old" | host exec "$node" tar -x --keep-directory-symlink -C /
+	# The unit of 0.17.0 denies HAProxy the capabilities for a transparent listener, but the hosts apply no sandbox.
+	exits 0 "$node" sed -i 's,^ExecStart=,&/usr/bin/setpriv --bounding-set=-net_raw\,-net_admin ,' \
+		/usr/lib/systemd/system/cmonha-ui-haproxy.service
 	give_firewall "$node"
 	exits 0 "$node" systemctl start cmon
 	configure "$node" "$NODES" "ui.certificate=$CERTIFICATE"
@@ -44,10 +47,11 @@ for node in cc3 cc2 cc1; do
 	# systemd would start the services again that have exited for their replaced programs, and load the table with HAProxy.
 	exits 0 "$node" systemctl start cmonha-ui-watch cmonha-ui-history
 	exits 0 "$node" systemctl reload cmonha-ui-address
-	exits 0 "$node" systemctl restart cmonha-ui-haproxy
 	eventually "$node redirects by tproxy" host exec "$node" sh -c 'nft list table inet cmonha_ui | grep -q tproxy'
-	eventually "the user is served after the upgrade of $node" is_served
 done
+is_not "the HAProxy that the old unit has started does not serve the user" is_served
+for node in cc3 cc2 cc1; do exits 0 "$node" systemctl restart cmonha-ui-haproxy; done
+eventually "the user is served after the restarts" is_served
 eventually "the upgraded cluster has no problem" host exec cc2 cmonha-ui status --cluster
 
 for node in $NODES; do exits 0 "$node" nft insert rule inet site input ip saddr 10.0.0.50 ct state new tcp dport 443 drop; done
