@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <sysexits.h>
 
+#include "base/file.h"
 #include "base/network.h"
+#include "base/process.h"
 #include "deploy/systemd.h"
 #include "hooks/last_answers.h"
 #include "hooks/start_guard.h"
@@ -25,6 +27,10 @@
 #define ELECTION_SECONDS 8
 /* If no node takes over, the virtual IPs must outlast the wait for the last answers. */
 #define ANSWER_SECONDS 1
+
+/* cmonha-ui-keepalived.service reads this file, and explains it. */
+#define ENVIRONMENT_FILE VRRP_DIRECTORY "/environment"
+#define HELP_MS          5000
 
 /* The link may just have come up: failover/fitness.h says why that matters. */
 static void
@@ -83,6 +89,26 @@ prepare_vrrp_directory(const struct machine *machine)
 	return vrrp_make_fitness(root) < 0 || vrrp_make_fifo(root) < 0 ? EX_OSERR : 0;
 }
 
+/*
+ * The program is asked at every start, because it may have been replaced by another
+ * build. A failure here does not prevent the start: most versions of keepalived run
+ * without the option, and systemd repeats this hook for one that exits.
+ */
+static void
+write_bfd_option(const char *root)
+{
+	AUTO(process_result) help =
+	    process_capture(ARGV(BELOW(root, "/usr/sbin/keepalived"), "--help"), HELP_MS);
+	AUTO(text) environment = {0};
+
+	if (process_is_cut_short(&help))
+		return;
+	if (strstr(text_string(&help.output), "--bfd_pid"))
+		text_addf(
+		    &environment, "BFD_OPTION=--bfd_pid=" VRRP_DIRECTORY "/bfd.pid\n");
+	file_replace(BELOW(root, ENVIRONMENT_FILE), &environment, 0644);
+}
+
 int
 hook_keepalived_starting(const struct machine *machine)
 {
@@ -92,8 +118,10 @@ hook_keepalived_starting(const struct machine *machine)
 
 	if (status == 0 && wait_for_own_network(machine) < 0)
 		status = EX_TEMPFAIL;
-	if (status == 0)
+	if (status == 0) {
+		write_bfd_option(machine->root);
 		vrrp_keep_instance(machine->root);
+	}
 	loaded_files_record(machine->root, SERVICE_KEEPALIVED);
 	return status;
 }

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Root's helper units do their jobs within their sandboxes, also with an administrator's paths and templates. See web-ui.sh.
+# Node cc3 imitates a systemd that makes /run read-only in those sandboxes.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
@@ -7,6 +8,27 @@ PEM=/home/admin/ui.pem
 GENERATIONS=/etc/cmonha-ui/generations
 
 runs() { node_exec "$1" systemctl start "$2" || wrong "$2 fails: $("$LAB" logs "$1" -q -u "$2" | tail -n 10)"; }
+
+# A bug in systemd leaves /run writable under ProtectSystem=strict if the unit also has one of the settings below. Versions 259.12,
+# 262.3 and 263 have the fix. With those settings off, an older systemd behaves as these versions do.
+IMITATION=/etc/systemd/system/cmonha-ui-.service.d/read-only-run.conf
+may_write_run() { node_exec cc3 sh -c "nsenter --mount --target \$(systemctl show -p MainPID --value $1) test -w /run"; }
+starts_with_read_only_run() {
+	local unit
+	printf '%s\n' '[Service]' MountAPIVFS=no ProtectControlGroups=no ProtectKernelTunables=no ProtectProc=default ProcSubset=all |
+		node_exec cc3 install -D -m 0644 /dev/stdin $IMITATION
+	node_exec cc3 bash -ec 'systemctl daemon-reload; systemctl restart cmonha-ui-{leader,haproxy,watch,keepalived,history}'
+	wait_until 20 status_has cc3 '.vrrp.state == "backup" and .problems == []' || wrong "cc3 is no standby: $(plugin)"
+	for unit in cmonha-ui-{leader,haproxy,watch,keepalived,history}; do
+		! may_write_run "$unit" || wrong "$unit can write to /run"
+	done
+	all_well
+}
+
+nothing_needed_a_writable_run() {
+	! node_journal cc3 | grep -i 'read-only file system' || wrong "a unit has tried to write outside its directories"
+	node_exec cc3 sh -ec "rm -r ${IMITATION%/*}; systemctl daemon-reload"
+}
 
 # The state is as after a restore of ccmgr.yaml alone.
 follow_edits_the_file() {
@@ -129,6 +151,7 @@ setup_makes_the_first_apply() {
 	all_well
 }
 
+t_run "the services start while /run is read-only in their sandboxes" starts_with_read_only_run
 t_run "follow points another account's file at the leader port, after looking up a name" follow_edits_the_file
 t_run "the watcher ends a stream that a reload of the leader port has left at a former leader" watcher_ends_an_old_stream
 t_run "inspect loads the web UI's certificate, and names a link that it does not follow" inspect_reads_the_web_ui_certificate
@@ -138,3 +161,4 @@ t_run "refresh tests an own template's script, and writes behind a link into /ro
 t_run "the guard of xinetd does the same apply" xinetd_hands_over
 t_run "recovery undoes an apply, with its files outside /etc/cmonha-ui" recovery_switches_back
 t_run "setup refuses a virtual IP that is taken, and applies the corrected file" setup_makes_the_first_apply
+t_run "no unit has needed a writable /run" nothing_needed_a_writable_run
