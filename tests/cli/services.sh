@@ -42,18 +42,24 @@ did cc1
 exits 0 cc1 cmonha-ui apply --upgrade
 did cc1
 
+# A keepalived that gives up at its start leaves an empty PID file.
+exits 0 cc1 sh -c 'systemctl stop cmonha-ui-keepalived && : >/run/keepalived-cmonha-ui/keepalived.pid'
+exits 1 cc1 cmonha-ui status
+says out "cmonha-ui-keepalived.service is not running"
+exits 0 cc1 rm /run/keepalived-cmonha-ui/keepalived.pid
+
 # The site's own keepalived runs BFD. Neither instance may mistake or delete the other's PID files.
 put cc1 /run/site.conf <<-END
 	bfd_instance router {
 		neighbor_ip 127.0.0.2
 	}
 END
-exits 0 cc1 sh -c 'systemctl stop cmonha-ui-keepalived && keepalived --use-file=/run/site.conf'
+exits 0 cc1 keepalived --use-file=/run/site.conf
 eventually "the site's keepalived runs BFD" host exec cc1 test -s /run/bfd.pid
 exits 0 cc1 sh -c 'echo 1 >/run/checkers.pid && systemctl start cmonha-ui-keepalived'
 eventually "cc1 gets the virtual IP beside the site's keepalived" holds cc1
 exits 0 cc1 sh -c 'systemctl restart cmonha-ui-keepalived && test -s /run/bfd.pid -a -s /run/checkers.pid'
-exits 0 cc1 sh -c 'xargs kill </run/keepalived.pid && rm /run/checkers.pid'
+exits 0 cc1 sh -c 'xargs kill </run/keepalived.pid && rm -f /run/checkers.pid'
 eventually "cc1 gets the virtual IP again" holds cc1
 events cc1 >/dev/null
 

@@ -44,6 +44,31 @@ is_outdated(const struct machine *machine, enum service service)
 	return sentence != NULL;
 }
 
+static bool
+is_vrrp_stopped(const struct machine *machine)
+{
+	json_auto_t *report = watch_report_read(machine->root);
+
+	return member_is(report, "vrrp.state", "stopped");
+}
+
+/*
+ * Returns whether keepalived has started its instance in time. systemd reports the
+ * restart as done as soon as there is a process, even if that exits at once.
+ */
+static bool
+await_vrrp(const struct machine *machine)
+{
+	clock_ms_t deadline = clock_now() + REPLACED_MS;
+
+	while (is_vrrp_stopped(machine)) {
+		if (clock_left(deadline) == 0)
+			return false;
+		poll(NULL, 0, POLL_MS);
+	}
+	return true;
+}
+
 static int
 replace(const struct machine *machine, enum service service)
 {
@@ -63,7 +88,12 @@ replace(const struct machine *machine, enum service service)
 		}
 		poll(NULL, 0, POLL_MS);
 	}
-	log_info("%s now runs the installed version", service_unit(service));
+	if (service == SERVICE_KEEPALIVED && !await_vrrp(machine))
+		log_warnx(
+		    "%s was restarted, but does not run yet: see \"journalctl -u %s\"",
+		    service_unit(service), service_unit(service));
+	else
+		log_info("%s now runs the installed version", service_unit(service));
 	return 0;
 }
 
@@ -99,24 +129,13 @@ wait_for_turn(const struct machine *machine, int milliseconds)
 	return false;
 }
 
-static bool
-is_vrrp_stopped(const struct machine *machine)
-{
-	json_auto_t *report = watch_report_read(machine->root);
-
-	return member_is(report, "vrrp.state", "stopped");
-}
-
 /* After a failure the replaced code is reported as a problem, and nothing is retried.
  */
 static int
 restart_keepalived(const struct machine *machine)
 {
 	int result = replace(machine, SERVICE_KEEPALIVED);
-	clock_ms_t deadline = clock_now() + REPLACED_MS;
 
-	while (result == 0 && is_vrrp_stopped(machine) && clock_left(deadline) > 0)
-		poll(NULL, 0, POLL_MS);
 	machine_remove(machine, PENDING_RESTART_FILE);
 	return result;
 }

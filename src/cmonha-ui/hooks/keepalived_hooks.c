@@ -97,8 +97,8 @@ prepare_vrrp_directory(const struct machine *machine)
 static void
 write_bfd_option(const char *root)
 {
-	AUTO(process_result) help =
-	    process_capture(ARGV(BELOW(root, "/usr/sbin/keepalived"), "--help"), HELP_MS);
+	AUTO(process_result) help = process_capture(
+	    ARGV(BELOW(root, "/usr/sbin/keepalived"), "--help"), HELP_MS);
 	AUTO(text) environment = {0};
 
 	if (process_is_cut_short(&help))

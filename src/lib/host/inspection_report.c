@@ -20,6 +20,20 @@ inspection_request(const char *root)
 		close(fd);
 }
 
+/* The directory is missing on a node whose services have never run. */
+static void
+renew_stamp(const char *root, const char *file)
+{
+	if (file_exists(BELOW(root, RUNTIME_DIRECTORY)))
+		file_replace(BELOW(root, file), &(struct text){0}, 0644);
+}
+
+void
+inspection_mark_done(const char *root)
+{
+	renew_stamp(root, INSPECTION_DONE_FILE);
+}
+
 uint64_t
 inspection_last_apply(const char *root)
 {
@@ -68,7 +82,6 @@ void
 inspection_report_discard(const char *root)
 {
 	unlink(BELOW(root, REPORT_FILE));
-	if (file_exists(BELOW(root, RUNTIME_DIRECTORY)))
-		file_replace(BELOW(root, LAST_APPLY_FILE), &(struct text){0}, 0644);
+	renew_stamp(root, LAST_APPLY_FILE);
 	inspection_request(root);
 }

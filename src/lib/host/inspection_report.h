@@ -18,6 +18,9 @@
 /* While this file exists, the watcher has the node inspected again soon. */
 #define INSPECTION_DUE_FILE RUNTIME_DIRECTORY "/inspection-due"
 
+/* The watcher sees from this file that an inspection has run to its end. */
+#define INSPECTION_DONE_FILE RUNTIME_DIRECTORY "/inspection-done"
+
 /* This file describes the passwords and templates: see deploy/shared_files.h. */
 #define SHARED_FILES_RECORD RUNTIME_DIRECTORY "/shared-files.json"
 
@@ -26,6 +29,9 @@
 
 /* All paths are below the directory `root`. */
 void inspection_request(const char *root);
+
+/* Replaces INSPECTION_DONE_FILE. */
+void inspection_mark_done(const char *root);
 
 /* Returns a stamp of the last apply. An inspection calls this before it reads any
  * input. */

@@ -12,16 +12,23 @@
 #include "cluster/services.h"
 
 /*
+ * Returns the main process of a service, or 0 if it does not run. If its PID file names
+ * no process or cannot be read, `last_pid` is tried instead, which may be 0. So the
+ * result is never unknown: a keepalived that gives up at its start leaves an empty file
+ * behind, and must count as stopped.
+ */
+pid_t unit_find_process(const char *root, enum service service, pid_t last_pid);
+
+/*
  * Returns a new object of the units that this node should run, for json_decref():
  *
  *	{unit name: {running, enabled, outdated, version, installed}}
  *
- * running    the process that its PID file names exists; of the watcher, the process
- *            that has written `report`; of others, its port is open. Null if that
- *            cannot be found out.
+ * running    unit_find_process() finds it, with the last PID from `report`; of the
+ *            check, its port is open
  * enabled    it starts at boot
  * outdated   its program was replaced after the process was started, or HAProxy last
- *            reloaded; null if it does not run, or nothing is known of its process
+ *            reloaded; null if it does not run
  * version    of the running program
  * installed  version of the installed program
  *

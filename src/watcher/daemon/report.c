@@ -236,6 +236,8 @@ report_write(const struct watched *now, const char *root)
 	json_object_set_new(all, "problems", list_problems(now));
 	vrrp_priority_add_finding(&now->monitor.priority, member(all, "problems"));
 	prober_add_findings(&now->prober, &facts, member(all, "problems"));
+	blind_spots_add_findings(&now->blind_spots, member(all, "problems"));
+	json_object_set_new(all, "pids", blind_spots_list_pids(&now->blind_spots));
 	json_object_set_new(all, "notes", list_notes(now));
 	return members_write(BELOW(root, WATCH_REPORT_FILE), all);
 }

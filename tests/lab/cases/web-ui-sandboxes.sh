@@ -8,6 +8,8 @@ PEM=/home/admin/ui.pem
 GENERATIONS=/etc/cmonha-ui/generations
 
 runs() { node_exec "$1" systemctl start "$2" || wrong "$2 fails: $("$LAB" logs "$1" -q -u "$2" | tail -n 10)"; }
+# The first start may only join an inspection that the watcher has begun before the test's change.
+inspects() { runs "$1" cmonha-ui-inspect.service && runs "$1" cmonha-ui-inspect.service; }
 
 # A bug in systemd leaves /run writable under ProtectSystem=strict if the unit also has one of the settings below. Versions 259.12,
 # 262.3 and 263 have the fix. With those settings off, an older systemd behaves as these versions do.
@@ -72,10 +74,10 @@ is_served() {
 inspect_reads_the_web_ui_certificate() {
 	local crt=/usr/share/ccmgr/server.crt key=/usr/share/ccmgr/server.key
 	node_exec cc3 sh -ec "mv $crt $key /root; cmonha-ui certificate --output /root/site.pem >/dev/null; ln -s /root/site.pem $crt; ln -s /root/site.pem $key"
-	runs cc3 cmonha-ui-inspect.service
+	inspects cc3
 	wait_until 10 is_served cc3 $crt || wrong "the web UI's new certificate is not served"
 	node_exec cc3 chown -h s9s_cc $crt $key
-	runs cc3 cmonha-ui-inspect.service
+	inspects cc3
 	wait_until 10 status_has cc3 'any(.notes[]; .text | test("server.crt.*does not follow"))' || wrong "the link is not named"
 	node_exec cc3 sh -ec "rm $crt $key /root/site.pem; mv /root/server.crt /root/server.key ${crt%/*}"
 }
@@ -85,7 +87,7 @@ inspect_loads_a_renewal() {
 	issue cc3
 	node_exec cc3 sh -ec "sed -i '/^follow/a certificate = $PEM' /etc/cmonha-ui/cluster.conf; cmonha-ui apply" >/dev/null 2>&1
 	issue cc3
-	runs cc3 cmonha-ui-inspect.service
+	inspects cc3
 	wait_until 10 is_served cc3 || wrong "the renewed certificate is not served"
 }
 
@@ -93,7 +95,7 @@ inspect_kills_a_hung_check() {
 	local pid
 	pid=$(node_exec cc3 pgrep -ox cmonhachk)
 	node_exec cc3 kill -STOP "$pid"
-	runs cc3 cmonha-ui-inspect.service
+	inspects cc3
 	wait_until 10 node_exec cc3 test ! -e "/proc/$pid" || wrong "the check still hangs"
 	wait_until 10 check_says cc3 503 || wrong "the check does not answer again"
 }

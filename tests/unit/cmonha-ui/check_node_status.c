@@ -394,7 +394,7 @@ TEST(roles)
 	collect();
 	expect("haproxy_servers", "absent");
 	expect("services",
-	    "{\"cmonha-ui-history.service\":\"inactive\",\"xinetd.service\":\"active\"}");
+	    "{\"cmonha-ui-history.service\":\"inactive\",\"cmonha-ui-watch.service\":\"inactive\",\"xinetd.service\":\"active\"}");
 	put_report("");
 	make_plan("quorum = no\n", "roles = proxy\n");
 	serving_check_answers("{\"role\":\"unknown\",\"reason\":\"not-a-controller\"}");

@@ -52,6 +52,8 @@ expect_report(const char *json)
 	json_object_del(is, "updated");
 	ck_assert_int_eq(json_integer_value(json_object_get(is, "pid")), getpid());
 	json_object_del(is, "pid");
+	ck_assert(json_is_object(json_object_get(is, "pids")));
+	json_object_del(is, "pids");
 	ck_assert_msg(json_equal(is, should), "%s", json_dumps(is, 0));
 	ck_assert_int_eq(scratch_mode(WATCH_REPORT_FILE + 1), 0644);
 	json_decref(is);
