@@ -47,7 +47,10 @@ transitions_open(struct transitions *transitions, const char *root)
 	}
 }
 
-/* An included file is not read, and is assumed to name the FIFO. */
+/*
+ * An administrator's included file is not read, and is assumed to name the FIFO. The
+ * packaged template includes a file of VRRP_DIRECTORY, which never names it.
+ */
 static bool
 lacks_fifo(const char *root)
 {
@@ -57,7 +60,8 @@ lacks_fifo(const char *root)
 		return false;
 	FOR_EACH_LINE (line, text_string(&content)) {
 		line[strcspn(line, "#!")] = '\0';
-		if (strstr(line, VRRP_FIFO) || strstr(line, "include"))
+		if (strstr(line, VRRP_FIFO) ||
+		    (strstr(line, "include") && !strstr(line, VRRP_DIRECTORY)))
 			return false;
 	}
 	return true;

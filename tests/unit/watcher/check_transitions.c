@@ -114,6 +114,7 @@ static const struct {
     {"include /etc/keepalived/global.conf\n", VRRP_MASTER},
     {"\t# vrrp_notify_fifo " VRRP_FIFO "\n", VRRP_UNKNOWN},
     {"\tvrrp_notify_fifo /run/other\n", VRRP_UNKNOWN},
+    {"\tinclude " VRRP_DIRECTORY "/muted*.conf\n", VRRP_UNKNOWN},
     {"global_defs {\n}\n", VRRP_UNKNOWN},
 };
 
