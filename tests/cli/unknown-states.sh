@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # the variables of tests/cli/one
+# shellcheck shell=sh disable=SC2034,SC2154 # the variables of tests/cli/one
 # Faults that leave a standby's state unknown. Each becomes a warning after a minute, and its remedy ends the warning.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
