@@ -1,6 +1,8 @@
 /*
- * Computes from an analysis (analysis.h) how well users were served in a time range,
- * and puts that into words for the cluster page and the command `history`.
+ * Computes for how much of a time range users could use ClusterControl, and puts that
+ * into words for the cluster's status page and the command `cmonha-ui history`. The
+ * input is an "analysis" (analysis.h): a JSON object that lists the outages, which the
+ * nodes have found by sending test requests through the virtual IP.
  *
  * Subtracting the outages from the whole range is not enough, because that would count
  * time which no node has measured as available. So the percentage covers only the time
@@ -8,8 +10,9 @@
  *
  * For example, the range is the last 24 hours, but cc1, cc2 and cc3 were installed only
  * 20 hours ago, and have had one outage of 72 s since. The availability is then 99.9 %
- * of those 20 hours, and 4 hours are unknown. Planned outages lower the percentage too,
- * and are also reported separately.
+ * of those 20 hours, and 4 hours are unknown. An outage is "planned" if announced
+ * maintenance of a node has caused it. Planned outages lower the percentage too, and
+ * are also reported separately.
  *
  * The module does no I/O.
  */
@@ -21,8 +24,8 @@
 #include "base/text.h"
 
 /*
- * The page and the metrics report on the last hour, day, week and month. The lengths
- * are milliseconds, and an entry without a name ends the array.
+ * The status page and the metrics report on the last hour, day, week and month. The
+ * lengths are milliseconds, and an entry without a name ends the array.
  */
 extern const struct period {
 	const char *name;
@@ -36,12 +39,20 @@ const struct period *period_find(const char *name);
 struct time_range {
 	/* This is the result of analysis_make(), or NULL if nothing is recorded. */
 	const json_t *analysis;
-	/* If `since` is 0, the range begins with the oldest record. */
+	/*
+	 * These are the beginning and the end of the range. If `since` is 0, the range
+	 * begins with the oldest record.
+	 */
 	int64_t since, until;
-	/* The analysis is outdated from this time on; 0 if it is up to date. */
+	/*
+	 * The range counts as unknown from this time on, because the daemon that
+	 * updates the analysis has stopped or fallen behind. It is 0 if the analysis is
+	 * up to date.
+	 */
 	int64_t unknown_since;
 	/*
-	 * This sentence explains the ongoing outage, if there is one. It may be NULL.
+	 * This sentence is shown as the cause of an ongoing outage that no recorded
+	 * incident explains. With NULL, a general sentence is shown.
 	 */
 	const char *cause;
 };
@@ -56,9 +67,9 @@ int64_t time_range_known_since(const struct time_range *range);
 int64_t time_range_known_until(const struct time_range *range);
 
 /*
- * Returns {since_ms, until_ms, unknown_ms, percent, outages, outage_ms, planned_ms,
- * longest_ms, known_since_ms, overflowed_days} for json_decref(), as cmonha-ui(8)
- * documents it.
+ * Computes the figures of the range. Returns {since_ms, until_ms, unknown_ms, percent,
+ * outages, outage_ms, planned_ms, longest_ms, known_since_ms, overflowed_days} for
+ * json_decref(), as cmonha-ui(8) documents it.
  */
 json_t *availability_make(const struct time_range *range);
 
@@ -71,18 +82,24 @@ void availability_add_percent(struct text *text, const json_t *availability);
 void availability_add_outages(struct text *text, const json_t *availability);
 
 /*
- * Appends a line for each limit of the figures: a load balancer that is not measured,
- * gaps in the measurement, and each day of which the archive has dropped records.
+ * Appends a line for each caveat that applies to the figures: the test requests bypass
+ * an external load balancer, no node could judge a part of the range, or a day had more
+ * records than the nodes keep (records.h).
  */
 void availability_add_gaps(struct text *text, const json_t *availability);
 
 /*
- * Returns a new array of the latest `most` incidents in the range. An ongoing outage is
- * added to the incident that has caused it, or else as a further one.
+ * Returns a new array of the latest `most` incidents in the range. An incident is a
+ * group of related events, such as the loss of a node and the failover after it, with
+ * at most one outage (incident.h). An ongoing outage is added to the incident that has
+ * caused it. If there is none, the outage is appended as one more incident.
  */
 json_t *availability_list_incidents(const struct time_range *range, size_t most);
 
-/* Appends the downtime of an incident: "6 s", "5 s (planned)", "none" or "unknown". */
+/*
+ * Appends the length of the outage of an incident from that array: "6 s", "5 s
+ * (planned)", "none" or "unknown".
+ */
 void availability_add_wait(struct text *text, const json_t *incident);
 
 #endif

@@ -1,7 +1,14 @@
 /*
- * Decides from the measurements of all nodes whether users were served at one moment.
- * This file also defines the "span", in which measurements are stored: a stretch of
- * time in which all requests of one node had the same result (measurement/samples.h).
+ * Decides from the test requests of all nodes whether users were served at one moment.
+ * This file also defines the "span", in which the results are stored: a stretch of time
+ * in which all requests of one node had the same result (measurement/samples.h).
+ *
+ * The requests go to the "web UI", ClusterControl's web server, which gets its data
+ * from the "leader", the elected one among ClusterControl's daemons (cmon). A request
+ * "passes" if a web UI answers it, and that web UI can get the data. The requesting
+ * node learns the latter from the "health check", our daemon cmonhachk on every node.
+ * With each request the node asks all health checks, which also report which node has
+ * the virtual IP.
  *
  * Each node sends requests through the virtual IP, but no node sits where the users do.
  * The "holder", which is the node that has the virtual IP, reaches it without crossing
@@ -10,26 +17,34 @@
  * result also says how much it proves, and the first of these rules that applies
  * decides:
  *
- *  1. If a request passes although the holder reports a defect of its own
- *     (failover/impairment.h), the result is "disputed". That is shown as unknown, with
- *     a warning.
+ *  1. If a request passes although the holder reports a defect in itself, the result is
+ *     "disputed", which is shown as unknown, with a warning. The holder may for example
+ *     have lost its route to the users (failover/impairment.h), so that it still serves
+ *     the nodes, but no user.
  *  2. If the request of a node other than the holder passes, users are served.
  *  3. If only the holder passes, users are served unless another node fails. In that
  *     case the result is disputed, because a firewall may block only the nodes, or the
- *     users too. The same rule applies to a node that gets an answer from a web UI, but
- *     cannot ask that web UI's health check whether it has the leader's data.
- *  4. If the archive has dropped spans of that time, the result is unknown.
+ *     users too. A node may also get an answer from a web UI whose health check does
+ *     not answer it. It then cannot tell whether that web UI had the data. Such an
+ *     answer is weak evidence too: users are served, unless another node fails or is
+ *     cut off, which makes the result disputed.
+ *  4. If a day had more spans than a node keeps on disk (records.h), the result is
+ *     unknown for the time of the dropped spans. This comes before rule 5, because a
+ *     dropped span may have been a pass, which would outweigh the failures.
  *  5. There is an outage if the holder's own request fails, if a node connects and its
- *     request then fails, or if a node finds no holder. There is also an outage if two
- *     nodes cannot connect to the holder.
+ *     request then fails, or if a node cannot connect and no health check tells it of a
+ *     holder. There is also an outage if two nodes know of a holder, and cannot connect
+ *     to it.
  *  6. If most nodes were down or cut off, there was an outage. This becomes known only
- *     when they return.
+ *     when those nodes return, and their spans can be read.
  *  7. Otherwise the result is unknown.
  *
- * Two kinds of failure do not count in rules 3 and 5. A node outside the subnet of the
- * virtual IP need not be able to connect, unless it once could. And a node that does
- * not hear most of the others may be cut off, so its failure counts only if it is a
- * holder, which may be the last node that runs.
+ * Two kinds of failure do not count as such in rules 3 and 5. First, a firewall may
+ * always keep out a node that is outside the subnet of the virtual IP. So it means
+ * nothing that such a node cannot connect, unless one of its earlier requests has got
+ * through. Second, a node that gets no answer from most nodes may be cut off, while the
+ * others serve the users. Its failure counts only if it is itself a holder: the silent
+ * nodes may really be down, and users then have only this node.
  *
  * For example, cc1 is the holder, and at 10:00 its firewall begins to block cc3. The
  * requests of cc2 still pass, so users are served (rule 2). At 10:05 the firewall
@@ -49,46 +64,73 @@
 /* This time is far beyond any real one, and so small that no sum of two overflows. */
 #define FOREVER (INT64_C(1) << 48)
 /*
- * A node ends a span at this length and begins another. Only ended spans reach the
- * archives, so this limits what is lost together with a node's disk.
+ * A node ends a span at this length and begins another. Only ended spans are copied to
+ * the other nodes, so this limits what is lost together with a node's disk.
  */
 #define SPAN_LONGEST_MS INT64_C(3600000)
-/* Requests are a second apart, so a failure shorter than this proves no outage. */
+/*
+ * A failure that is shorter than this does not count as an outage. Requests are a
+ * second apart, so such a failure may be no more than one lost packet.
+ */
 #define OUTAGE_SHORTEST_MS 1500
 
-/* This many bytes are kept of the sentence on faulty controllers (faults.h). */
+/* This many bytes are kept of the sentence that names the faulty nodes (faults.h). */
 #define SPAN_REASON_MAX 200
 
-/* The result of one node's requests. Some code relies on the order of the values. */
+/*
+ * The result of one node's requests. Keep the order, because the code tests for ranges:
+ * the values from SPAN_PASSED to SPAN_ISOLATED come from a running node, those from
+ * SPAN_FAILED to SPAN_UNREACHABLE are the failures of rule 5, and those up to
+ * SPAN_OVERFLOW can be stored.
+ */
 enum span_result {
 	/* There is no span, or its record is invalid. */
 	SPAN_NONE,
-	/* A web UI with the leader's data has answered, and this node is no holder. */
+	/* The request has passed, and this node is no holder (rule 2). */
 	SPAN_PASSED,
-	/* The holder's own request has passed, without crossing the network. */
+	/*
+	 * The holder's own request has passed, without crossing the network (rule 3).
+	 */
 	SPAN_PASSED_LOCALLY,
-	/* A web UI has answered, but this node cannot ask whether it had the data. */
+	/* A web UI has answered, but its health check has not (rule 3). */
 	SPAN_ANSWERED,
-	/* The request has passed while the holder's watcher knew of a defect. */
+	/* A web UI has answered while the holder reported a defect (rule 1). */
 	SPAN_DOUBTED,
-	/* The request has failed, and a user's request would have failed too. */
+	/*
+	 * The request has failed, and a user's request would have failed too (rule 5).
+	 * For example, this node is the holder, or there is no holder, or the web UI
+	 * had no data.
+	 */
 	SPAN_FAILED,
-	/* The request has failed after connecting to another node, the holder. */
+	/*
+	 * This node has connected to another node, the holder, and then got a server
+	 * error or no response. Rule 5 treats this as it does SPAN_FAILED.
+	 */
 	SPAN_REJECTED,
-	/* This node hears the holder and should be able to connect, but cannot. */
+	/*
+	 * This node knows of a holder and should be able to connect, but cannot. Rule 5
+	 * needs two such nodes.
+	 */
 	SPAN_UNREACHABLE,
-	/* This node cannot connect, but is outside the subnet and never could. */
+	/*
+	 * This node cannot connect, but is outside the subnet and has never got
+	 * through. No rule counts this.
+	 */
 	SPAN_BARRED,
-	/* The request has failed on a node that is no holder, and may be cut off. */
+	/*
+	 * The request has failed on a node that is no holder, and that gets no answer
+	 * from most nodes (rule 6).
+	 */
 	SPAN_ISOLATED,
-	/* The node's machine was not running (measurement/checkpoint.h). */
+	/* The node's machine was not running (rule 6; measurement/checkpoint.h). */
 	SPAN_DOWN,
-	/* The archive had no room for some spans of this time. */
+	/* Some spans of this time were dropped for lack of room (rule 4). */
 	SPAN_OVERFLOW,
-	/* A version that did not measure was running (inferred.h). Never stored. */
+	/* An older release was running, which sent no test requests (inferred.h). */
 	SPAN_INFERRED_SERVICE,
-	/* An outage event covers this time (inferred.h). Never stored. */
+	/* A stored record of a whole outage covers this time (inferred.h). */
 	SPAN_RECORDED_OUTAGE,
+	/* This is the number of results. */
 	SPAN_RESULTS,
 };
 
@@ -97,20 +139,31 @@ enum span_result {
  * (measurement/cluster_clock.h). The "observer" is the node that has measured.
  */
 struct span {
+	/* The observer's requests had the same result between these times. */
 	int64_t begin, end;
-	/* The observer's own clock was this far ahead of the agreed one. */
+	/*
+	 * The observer's own clock was this many milliseconds ahead of the agreed one.
+	 */
 	int64_t offset;
+	/* This is the result that all requests of the span have had. */
 	enum span_result result;
-	/* This set of enum outage_cause says what the observer found wrong. */
+	/*
+	 * This mask of enum outage_cause (event_words.h) says what the observer found
+	 * wrong.
+	 */
 	unsigned causes;
 	/* The cluster had this many nodes. It is stored only where rule 6 needs it. */
 	int nodes;
-	/* This number identifies the observer in a timeline (names.h). */
+	/* This number stands for the observer's name (names.h). */
 	int observer;
-	/* This sentence of faults.h names the faults that lasted longest, or is "". */
+	/*
+	 * This sentence names the faulty nodes (faults.h), or is "". If the faults have
+	 * changed during the span, it has those that lasted longest.
+	 */
 	char reason[SPAN_REASON_MAX];
 };
 
+/* A growing array of `count` spans, with room for `capacity`. It starts zeroed. */
 struct spans {
 	struct span *at;
 	size_t count, capacity;
@@ -122,20 +175,24 @@ void spans_add(struct spans *spans, const struct span *span);
 /* Copies `other` into `reason`, and truncates it if necessary. NULL counts as "". */
 void span_set_reason(char reason[static SPAN_REASON_MAX], const char *other);
 
-/* Returns whether a request with this result was answered, and nothing is in doubt. */
+/* Returns true for SPAN_PASSED, SPAN_PASSED_LOCALLY and SPAN_ANSWERED. */
 bool span_has_passed(enum span_result result);
 
-/* Returns the span as a new record in the form of an event, dated at its end. */
+/*
+ * Returns the span as a new JSON record for storing (host/event_log.h), dated at its
+ * end. `observer` is the name of the node that has measured it.
+ */
 json_t *span_to_json(const struct span *span, const char *observer);
 
 /* Parses a record. The span's result is SPAN_NONE if the record is invalid. */
 struct span span_from_json(const json_t *record);
 
+/* Whether users were served at one moment, by the results of all nodes. */
 enum service_level {
 	USERS_UNKNOWN,
 	USERS_SERVED,
 	USERS_NOT_SERVED,
-	/* A request has passed, but another node or a watcher contradicts that. */
+	/* A request has passed, but is contradicted (rules 1 and 3). */
 	USERS_DISPUTED,
 };
 
