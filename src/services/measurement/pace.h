@@ -1,29 +1,34 @@
 /*
- * Keeps the measurement below a firewall's limit on connections from one source, such
- * as that of "ufw limit".
+ * Keeps a node's test requests below a firewall's limit on connections from one source,
+ * such as that of "ufw limit". Each node sends those requests through the virtual IP,
+ * to record whether users are served (requests.h).
  *
- * Each request of the measurement normally has a new connection, which makes 20 a
- * minute from each of three nodes. Always reusing one connection would stay below any
- * limit, but an open connection still works when the listening socket is broken or the
- * firewall is closed, so outages would go unseen. Ignoring a limit is no option either.
- * All these connections go to the holder of the virtual IP. They would use up the limit
- * there, which would then also block the test requests ("probes") by which the nodes
- * decide on a failover. The holder would look worse than the other proxies.
+ * Each request normally has a new connection, which makes 20 a minute from each of
+ * three nodes. Always reusing one connection would stay below any limit, but an open
+ * connection still works when the listening socket is broken or the firewall is closed,
+ * so outages would go unseen. Ignoring a limit is no option either. All these
+ * connections go to the "holder", the node that has the virtual IP. They would use up
+ * the limit there, which would then also block the "probes": separate requests by which
+ * the nodes test each other's HAProxy, to decide on a failover. The holder would then
+ * look broken, although it serves its users.
  *
- * So a node whose connections are refused pauses, provided that the combined result
- * (history/span.h) does not depend on it. A port that then opens again has either been
- * repaired, or has a limit. If that happens twice within an hour, the node assumes a
- * limit, and reuses its connections for a day.
+ * So a node whose connections are refused pauses. It begins to do so only if its
+ * failures cannot change the combined result of all nodes (history/span.h): either a
+ * node other than the holder gets through, or the holder itself reports a defect. If
+ * the port accepts connections again after the pause, either it has been repaired, or a
+ * limit has expired. If that happens twice within an hour, the node assumes a limit,
+ * and reuses its connections for a day.
  *
  * For example, cc1 is the holder, and from 10:00:00 its limit blocks cc3. The requests
- * of cc2 still pass. After ten refusals, at about 10:00:10, cc3 tries only every 35 s,
- * and records in between that it cannot connect. At about 10:00:45 it gets through and
- * returns to its usual pace, so it is soon blocked again. When the port has reopened
- * for the second time, cc3 keeps each connection for 35 s.
+ * of cc2 still succeed. After ten refusals, at about 10:00:10, cc3 tries only every
+ * 35 s, and records in between that it cannot connect. At about 10:00:45 it gets
+ * through and returns to its usual pace, so it is soon blocked again. When the port has
+ * reopened for the second time, cc3 keeps each connection for 35 s.
  *
- * With a limit there are thus warnings for a few minutes a day. They last only if the
- * limit is too low even for the probes. The module does no I/O, and its times are those
- * of clock_now().
+ * The limit is found again after each such day, so the cluster's status shows warnings
+ * for a few minutes a day. The warnings are permanent only if the limit is too low even
+ * for the probes. The module does no I/O, and its times are those of the monotonic
+ * clock_now().
  */
 #ifndef CMONHA_MEASUREMENT_PACE_H
 #define CMONHA_MEASUREMENT_PACE_H
@@ -34,17 +39,28 @@
 
 /* One node's recent connections to the holder. The structure starts zeroed. */
 struct pace {
-	/* This is the holder's position from 1, or 0 unless there is exactly one. */
+	/*
+	 * This is the holder's index in `reports` plus 1. It is 0 if there is no
+	 * holder, or several. When it changes, the refusals are forgotten.
+	 */
 	size_t holder;
-	/* The holder reported a defect when the last request was chosen. */
+	/*
+	 * The holder reported a defect at the last pace_choose(). When that defect
+	 * clears, a new connection is tried at once.
+	 */
 	bool had_defect;
 	/* This node skips its requests, except for one every 35 s. */
 	bool pauses;
-	/* The holder has recently refused this many connections, up to a limit. */
+	/*
+	 * The holder has recently refused this many connections. The count stops at 10.
+	 */
 	int refusals;
 	/* The last connection was refused at this time. */
 	clock_ms_t refused;
-	/* At this time a connection was last given up, or tried during a pause. */
+	/*
+	 * At this time a connection was last given up, or tried during a pause. The
+	 * 35 s count from here.
+	 */
 	clock_ms_t closed;
 	/* At this time a connection last succeeded after a series of refusals. */
 	clock_ms_t reopened;
@@ -58,7 +74,10 @@ enum pace_step {
 	PACE_SKIP,  /* Send nothing, and assume that the port is still closed. */
 };
 
-/* Decides how to send the next request, by the last reports of all `count` nodes. */
+/*
+ * Decides how to send the next request, by what each of the `count` nodes has last
+ * reported about itself (node_report.h).
+ */
 enum pace_step pace_choose(
     struct pace *pace, const struct node_report *reports, size_t count, clock_ms_t now);
 
