@@ -1,8 +1,12 @@
 /*
- * Sends HTTP requests to the web UIs on behalf of one client, in parallel. Each such
- * request is a "call". Calls go back through a Unix socket of HAProxy, which knows the
- * nodes' addresses, ports and TLS names. So the login service needs no network and no
- * configuration.
+ * Sends the HTTP requests of the login service, in parallel. That service logs a user
+ * in at ClusterControl's web server (ccmgr, the "web UI") on every node, so that the
+ * login survives the failure of one node (shared_login.h). Each request that it sends
+ * to a web UI on behalf of the client is a "call".
+ *
+ * HAProxy has passed the client's request to the service. Calls go back through a Unix
+ * socket of HAProxy, which knows the nodes' addresses, ports and TLS names. So the
+ * login service needs no network and no configuration.
  */
 #ifndef CMONHA_LOGIN_CALLS_H
 #define CMONHA_LOGIN_CALLS_H
@@ -14,12 +18,22 @@
 /* This header names the node that is to get a request, or that sent a response. */
 #define NODE_HEADER "X-Cmonha-Node"
 
-/* A call may take as long as ccmgr waits for its controller. Most end much earlier. */
+/*
+ * A call may take as long as ccmgr waits for cmon, the ClusterControl daemon behind it.
+ * Most end much earlier.
+ */
 #define CALL_MS 120000
 
+/* One request to one web UI, and its response. */
 struct call {
-	/* The call goes to this node. With "", HAProxy chooses one. */
+	/*
+	 * This is the name of the node that gets the call. With "", HAProxy chooses
+	 * one.
+	 */
 	const char *node;
+	/*
+	 * This libcurl transfer has the response's status and body (http/transfer.h).
+	 */
 	struct transfer transfer;
 	/* These are the request's headers. */
 	struct curl_slist *sent;
@@ -29,10 +43,13 @@ struct call {
 
 /* A set of calls that run together. All fields except `request` start zeroed. */
 struct calls {
+	/* This is the client's request. Each call passes on its headers. */
 	const struct login_request *request;
+	/* This libcurl handle runs the calls. The first call creates it. */
 	CURLM *multi;
 	/*
-	 * There is room for a call to each node, and one to a node that HAProxy picks.
+	 * These are the `count` calls that were started. There is room for a call to
+	 * each node, and one to a node that HAProxy picks.
 	 */
 	struct call at[NODES_MAX + 1];
 	size_t count;
@@ -40,7 +57,11 @@ struct calls {
 	int running;
 };
 
-/* Starts a GET of `path` at that node. `session` is sent as the cookie, or is NULL. */
+/*
+ * Starts a GET of `path` at that node. Unless `session` is NULL, it is sent as the
+ * value of the web UI's session cookie "sid". Returns the call, which belongs to
+ * `calls`.
+ */
 struct call *
 calls_get(struct calls *calls, const char *node, const char *path, const char *session);
 
@@ -50,7 +71,7 @@ calls_get(struct calls *calls, const char *node, const char *path, const char *s
  */
 struct call *calls_repeat(struct calls *calls, const char *node);
 
-/* Runs all calls until they have ended, or until the deadline. */
+/* Runs all calls until they have ended, or until the deadline, by clock_now(). */
 void calls_wait(struct calls *calls, clock_ms_t deadline);
 
 /*
