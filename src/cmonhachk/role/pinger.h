@@ -1,11 +1,13 @@
 /*
- * A pinger sends RPC pings to one controller, one after the other, and keeps the
- * outcome of the last.
+ * A pinger tests one "controller", which is ClusterControl's daemon cmon (CMON) on some
+ * node. It sends "pings", one after the other, and keeps the outcome of the last. A
+ * ping is an HTTP request to the controller's RPC interface, and not ICMP. Our daemon
+ * cmonhachk uses the outcomes to answer HAProxy's health checks.
  *
  * No single time limit suits a ping. A busy controller may need 10 s to reply, and must
  * not lose its users for that. But a host that has lost power must be noticed within a
- * second. So a ping stays open for 10.2 s, while the rounds of the health check
- * (probe.h) answer from the last reply. Meanwhile the pinger reads from TCP whether the
+ * second. So a ping stays open for 10.2 s, while cmonhachk goes on answering HAProxy
+ * from the previous reply (probe.h). Meanwhile the pinger reads from TCP whether the
  * host is still there: a running kernel acknowledges the request, and then a keep-alive
  * every second, however slow the controller is.
  *
@@ -19,8 +21,9 @@
  *    gives that ping up and starts another, because TCP would retransmit ever more
  *    rarely, and so notice the return of cc2 late.
  *
- * The caller decides when to ping. No function waits: the caller runs the CURLM handle.
- * Times are those of clock_now().
+ * The caller decides when to ping. No function waits: each only starts libcurl
+ * transfers or handles their results, and the caller runs the CURLM handle. Times are
+ * those of the monotonic clock_now(), and NEVER stands for a time that is not set.
  */
 #ifndef CMONHA_ROLE_PINGER_H
 #define CMONHA_ROLE_PINGER_H
@@ -41,18 +44,22 @@ struct known_socket {
 };
 
 struct pinger {
+	/* This is the caller's libcurl handle, which runs the pings. */
 	CURLM *multi;
 	/*
 	 * These are the controller's `count` addresses. A ping begins with the first,
-	 * and goes on to the next if one refuses the connection. It is now at `at`.
+	 * and goes on to the next if one refuses the connection. `at` is the index of
+	 * the address that is being tried.
 	 */
 	const struct endpoint *endpoints;
 	size_t count, at;
-	/* `hedge` is the second ping, which runs beside a `ping` that is overdue. */
+	/* `ping` is the regular ping, and `hedge` runs beside it when it is overdue. */
 	struct transfer ping, hedge;
+	/* The pinger reads TCP's acknowledgements from these sockets of its pings. */
 	struct known_socket sockets[PINGER_SOCKETS_MAX];
 	/*
-	 * By TCP's acknowledgements, the host counts as up until then. It may be NEVER.
+	 * The controller's host counts as up until this time, because its kernel has
+	 * recently acknowledged a packet. It is NEVER before the first such packet.
 	 */
 	clock_ms_t heard_until;
 
@@ -64,12 +71,19 @@ struct pinger {
 	clock_ms_t asked, ended;
 	/* The last ping that got a response took this many milliseconds. */
 	int took;
-	/* This many replies in a row have needed a new connection, up to 2. */
+	/*
+	 * This many replies in a row have needed a new connection. The count stops at
+	 * 2, at which pinger_closes() returns true.
+	 */
 	int new_connections;
-	/* These count all pings and their total duration, for the metrics. */
+	/*
+	 * These count all pings and their total duration in milliseconds, for the
+	 * metrics.
+	 */
 	unsigned long pings, pings_ms;
 };
 
+/* These functions set up the structure, and free its transfers. */
 void pinger_init(struct pinger *pinger, CURLM *multi);
 void pinger_clear(struct pinger *pinger);
 
@@ -85,12 +99,15 @@ void pinger_ping(
  */
 void pinger_reset(struct pinger *pinger);
 
-/* Aborts any open ping, and records `reply` as the outcome in its place. */
+/*
+ * Aborts any open ping, and records `reply` as the outcome in its place. This is for a
+ * caller that knows that the controller must not be pinged.
+ */
 void pinger_fail(struct pinger *pinger, const struct reply *reply);
 
 /* What a finished transfer means for a pinger. */
 enum pinger_event {
-	PINGER_FOREIGN, /* The transfer belongs to somebody else. */
+	PINGER_FOREIGN, /* The transfer is not one of this pinger's. */
 	PINGER_GOES_ON, /* The ping is still open, or has gone to the next endpoint. */
 	PINGER_OUTCOME, /* The ping has ended, and `reply` has its outcome. */
 };
@@ -108,7 +125,10 @@ bool pinger_tend(struct pinger *pinger);
 /* Returns when the open ping began, or NEVER if there is none. */
 clock_ms_t pinger_open_since(const struct pinger *pinger);
 
-/* Returns how long the last reply took, or the open ping's age if that is greater. */
+/*
+ * Returns how many milliseconds the last reply took, or the open ping's age if that is
+ * greater.
+ */
 int pinger_reply_ms(const struct pinger *pinger, clock_ms_t now);
 
 /*
