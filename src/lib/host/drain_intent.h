@@ -1,8 +1,10 @@
 /*
- * Shows that the command `drain` is running on this node, so that simultaneous drains
- * can take turns (cli/drain_turn.h). This announcement is called the drain's "intent".
- * It either claims the turn or waits for it, and the health check publishes that at
- * /status as `drain_turn`.
+ * Shows that `cmonha-ui drain`, which moves the users off a node before its
+ * maintenance, is running on this node. Drains that ran at the same time could take all
+ * nodes out of service, so they take turns (cli/drain_turn.h). A command's announcement
+ * is called its "intent". The intent either claims the turn, which means that the
+ * command wants to act now, or waits for it. Our daemon cmonhachk publishes that for
+ * the other nodes, in the field `drain_turn` at /status.
  *
  * A plain marker file would outlive a command that is killed, and would then block the
  * drains of all nodes. So the intent is a lock on a file, which ends with the command
@@ -12,8 +14,11 @@
  * For example, an administrator starts a drain on cc1 at 10:00:00, and a nightly job
  * starts another there at 10:00:01. The second command finds the first file locked, and
  * waits. At 10:00:05 the administrator presses Ctrl-C. The kernel releases that lock,
- * and the job's drain goes on. If somebody runs "undrain" instead, both files are
- * deleted, and both commands give up.
+ * and the job's drain goes on. If somebody instead runs `cmonha-ui undrain`, which
+ * returns the node to service, both files are deleted, and both commands give up.
+ *
+ * In these functions, `root` is a directory that is put before the files' paths. It is
+ * "" for the running system.
  */
 #ifndef CMONHA_HOST_DRAIN_INTENT_H
 #define CMONHA_HOST_DRAIN_INTENT_H
@@ -25,16 +30,20 @@
 #define DRAIN_CLAIMED "claimed"
 
 /*
- * Opens an intent that claims the turn. The caller must hold the machine's lock.
- * Returns a descriptor whose closing ends the intent, or -1 after logging a warning.
- * The other functions take that descriptor as `intent`.
+ * Opens an intent that claims the turn. The caller must hold the node's lock, which
+ * lets only one command at a time change the node, and is not the lock on an intent's
+ * file. Returns a descriptor whose closing ends the intent, or -1 after logging a
+ * warning. The other functions take that descriptor as `intent`.
  */
 int drain_intent_open(const char *root);
 
 /* Returns whether an earlier drain command is still running on this node. */
 bool drain_intent_is_behind(const char *root, int intent);
 
-/* Ends all intents of this node. The caller must hold the machine's lock. */
+/*
+ * Ends all intents of this node, by deleting their files. The caller must hold the
+ * node's lock.
+ */
 void drain_intent_end_all(const char *root);
 
 /* Returns whether drain_intent_end_all() has ended this intent. */
