@@ -74,11 +74,13 @@ serves() { wait_until "${2:-20}" node_exec "$1" cmonha-ui status || wrong "$1 do
 # function in the background: the PID is the client's own.
 polled() {
 	local client
+	: >"$LAB_RUN/history"
 	# shellcheck disable=SC2086 # words
 	nsenter --net="/run/netns/${LAB_NS}client" -- "$LAB_DIR/probe" follow --all --seconds 300 $1 >"$LAB_RUN/history" &
 	client=$!
 	# shellcheck disable=SC2064 # the local variable is gone by then
 	trap "kill -TERM $client 2>/dev/null || true" EXIT
+	wait_until 10 test -s "$LAB_RUN/history" || wrong "the client does not start"
 	"${@:2}"
 	kill -TERM "$client" || wrong "the client ended before it was to"
 	wait "$client" || true
