@@ -84,6 +84,8 @@ eventually "cc1 has moved" reports cc1 '.controller.port == 9500'
 eventually "cc2 leads" host lead cc2
 on cc2 cmonha-ui verify
 says out 'TCP port 9500 of cc1 cannot be reached from cc2, cc3'
+warns() { host exec cc3 cmonha-ui status --cluster --monitoring | grep "^CMONHA WARNING.*$1"; }
+eventually "monitoring names the port that the leader cannot reach" warns 'TCP port 9500 of cc1 cannot be reached from the leader cc2'
 for node in cc2 cc3; do restart_as "$node" 2.6; done
 for node in $NODES; do drop "$node" 9501; done
 eventually "cc1 leads" host lead cc1
