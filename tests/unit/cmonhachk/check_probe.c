@@ -310,6 +310,7 @@ TEST_EACH(s9s_is_not_sent_to_another_program_at_the_moved_port, 2)
 		ck_assert(!verdict.needs_list);
 	}
 	ck_assert_int_gt(moved.pings, _i);
+	ck_assert_int_eq(verdict.has_moved, _i);
 	fake_cmon_stop(&moved);
 }
 
