@@ -7,12 +7,14 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sysexits.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/network.h"
 #include "planned.h"
 #include "skip.h"
 #include "stand_in.h"
+#include "test_clock.h"
 #include "unit.h"
 
 #define APPLIED "root/var/lib/cmonha-ui/cluster.conf"
@@ -104,6 +106,27 @@ TEST(reload_fails)
 	stand_in_fail("reload", HAPROXY);
 	ck_assert_int_eq(outdated_replace(&rooted_machine), EX_UNAVAILABLE);
 	stand_in_expect_calls("reload " HAPROXY "\ntry-restart " VRRP "\n");
+}
+
+/* The restart succeeds, but the new keepalived gives up before it starts its instance.
+ */
+TEST(keepalived_does_not_return)
+{
+	AUTO(text) log = {0};
+
+	test_clock_hold_date();
+	scratch_put(APPLIED, PLANNED_CLUSTER PLANNED_NODES, 0644);
+	scratch_put("root/run/cmonha-ui/watch.json",
+	    FORMAT("{\"version\":2,\"updated\":%lld,\"vrrp\":{\"state\":\"stopped\"}}",
+		(long long)time(NULL)),
+	    0644);
+	run_keepalived();
+	ck_assert_ptr_nonnull(freopen(scratch_path("log"), "w", stderr));
+	ck_assert_int_eq(outdated_replace(&rooted_machine), 0);
+	fflush(stderr);
+	ck_assert_int_eq(file_read(scratch_path("log"), FILE_LIMIT, &log), 0);
+	ck_assert_ptr_nonnull(
+	    strstr(log.data, VRRP " was restarted, but does not run"));
 }
 
 /* A restart would make the virtual IP fail over: that is for the operator. */
