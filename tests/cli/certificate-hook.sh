@@ -4,7 +4,7 @@
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
 
-HOOK=$(sed -n "/^.Sy Certbot's deploy hook/,/^.Ed/p" "$repository/conf/man/cmonha-ui-tasks.7" | sed '1,/^.Bd/d; $d')
+HOOK=$("$repository/tests/run/example" conf/man/cmonha-ui-tasks.7.md '' 'systemctl reload cmonha-ui-haproxy')
 LIVE=/etc/letsencrypt/live/cc
 
 types() { exits "$1" cc1 env PATH="$here/own:/usr/bin" sh -c "$2"; }

@@ -81,22 +81,20 @@ says err 'did you mean ui.follow?'
 expect 64 --config good.conf check
 
 # The manual pages know every command, every key and every variable of the templates.
-if [ -e "$repository/conf/man/cmonha-ui.8" ]; then
+if [ -e "$repository/conf/man/cmonha-ui.8.md" ]; then
 	label="cmonha-ui.8"
 	for name in $commands; do
-		is "it documents the command $name" \
-			grep -qE "^\.(It|Nm|Cm|Ic|Ss|Sh).*\b$name\b" "$repository/conf/man/cmonha-ui.8"
+		is "it documents the command $name" grep -qE "^### .*\b$name\b" "$repository/conf/man/cmonha-ui.8.md"
 	done
 fi
-if [ -e "$repository/conf/man/cmonha-ui.conf.5" ]; then
+if [ -e "$repository/conf/man/cmonha-ui.conf.5.md" ]; then
 	label="cmonha-ui.conf.5"
-	"$tool" help config | awk -f "$repository/conf/man/keys.awk" - "$repository/conf/man/cmonha-ui.conf.5" >manual
-	is "it has the table of keys, as make manual writes it" cmp -s manual "$repository/conf/man/cmonha-ui.conf.5"
+	is "it has the list of settings, as make manual writes it" "$repository/conf/man/lists" --check "$tool"
 	"$tool" help config | sed -n 's/^    \([a-z_0-9]*\) = .*/\1/p' | sort -u >keys
 	sed -n 's/{{[#^]\{0,1\}\([a-z_0-9]*\)}}/\n<\1>\n/gp' "$repository"/build/templates/* |
 		sed -n 's/^<\(.*\)>$/\1/p' | sort -u >variables
 	while read -r word; do
-		is "it documents $word" grep -qE "\b$word\b" "$repository/conf/man/cmonha-ui.conf.5"
+		is "it documents $word" grep -qE "\b$word\b" "$repository"/conf/man/*.5.md
 	done <<END
 $(cat keys variables)
 END

@@ -39,8 +39,8 @@ shows() {
 
 # next_step HOST COMMAND: the text below the last screen's heading names the command, which succeeds.
 next_step() {
-	sed -n "/^### $heading\$/,/^#/p" "$repository/$MANUAL" | grep '^[*`]' | tr -d '*`' >advice
-	is "the manual advises: $2" grep -qxF -- "$2" advice
+	sed -n "/^### $heading\$/,/^#/p" "$repository/$MANUAL" >advice
+	is "the manual advises: $2" grep -qF -- "\`$2\`" advice
 	types 0 "$1" "$2"
 }
 
@@ -49,8 +49,8 @@ has_reason() { host exec "$1" cmonha-ui status --cluster | grep -E "^$1 +[a-z]+ 
 cure() {
 	eventually "$1 has the reason $2" has_reason "$1" "$2"
 	users_get 503
-	is "the table has a command for $2" grep "^| $2 | Run \*\*" "$repository/$MANUAL"
-	types 0 "$1" "$(sed -n "s/^| $2 | Run \*\*\([^*]*\).*/\1/p" "$repository/$MANUAL")"
+	is "the table has a command for $2" grep "^| $2 | Run \`" "$repository/$MANUAL"
+	types 0 "$1" "$(sed -n "s/^| $2 | Run \`\([^\`]*\).*/\1/p" "$repository/$MANUAL")"
 }
 
 # prints_cure HOST COMMAND: that is the first command of the critical line, which says nothing about ports.

@@ -25,7 +25,7 @@ from messages import Case, Message, Progress
 NODE, VIP = "10.0.0.101", "10.0.0.200"
 WEB_UI, PLAIN_WEB_UI, CONTROLLER = Address(NODE, 443), Address(NODE, 80, False), Address(NODE, 9501)
 PEOPLE, PROGRAMS = ("browser", "script", "program"), ("program", "program", "s9s")
-MANUAL = pathlib.Path(__file__).parents[3] / "conf/man/cmonha-ui-failover.7"
+MANUAL = pathlib.Path(__file__).parents[3] / "conf/man/cmonha-ui-failover.7.md"
 numbers = itertools.count(1)
 
 
@@ -218,7 +218,7 @@ def main() -> int:
             compare_fronts(way, options.pem)
         compare_losses(reading, options.pem)
     manual = MANUAL.read_text()
-    report("the manual lists these differences", [each for each, _, _ in DIFFERENCES if f".It {each}\n" not in manual])
+    report("the manual lists these differences", [each for each, _, _ in DIFFERENCES if f"* **{each}**" not in manual])
     return 0
 
 
