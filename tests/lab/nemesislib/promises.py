@@ -1,4 +1,4 @@
-"""What cmonha-ui-troubleshooting(7), FAILURES, promises while one failure lasts. Of several at once it says nothing."""
+"""What cmonha-ui-failover(7), FAILURES, promises while one failure lasts. Of several at once it says nothing."""
 
 from __future__ import annotations
 
