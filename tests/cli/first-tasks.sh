@@ -24,11 +24,11 @@ done
 start_controllers "$NODES"
 for node in $OTHERS; do await_web_ui "$node"; done
 
-# Like the real one, this ssh passes its standard input on.
+# Like the real one, this ssh passes its standard input on. The hosts have only one user, and no sudo.
 mkdir workstation
 cat >workstation/ssh <<-END
 	#!/bin/sh
-	cat | PATH=$OPERATORS_PATH ssh -- "\${1#root@}" sh -c "\$2"
+	cat | PATH=$OPERATORS_PATH ssh -- "\${1#root@}" sh -c "sudo() { \"\\\$@\"; }; \$2"
 END
 chmod +x workstation/ssh
 install_all() {
