@@ -81,7 +81,7 @@ has_no_roles() { ! is_well && [ "$(grep -c '^cc. .* no-status ' out)" = 3 ] && g
 habit ping=no-role
 eventually "nobody is served, for the reason that the manual names" has_no_roles
 install_s9s
-example conf/man/cmonha-ui-troubleshooting.7.md 'The controller names no role' 1
+example conf/man/cmonha-ui-troubleshooting.7.md 'The controller does not report its role' 1
 types 0 cc1 '. ./example'
 says out 10.0.0.103
 for node in $NODES; do run_unit "$node"; done

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The commands under TROUBLESHOOTING in cmonha-ui-troubleshooting(7) tell what it says they do. web-ui-outputs.sh has the way in of its first entry.
+# The commands in cmonha-ui-troubleshooting(7) tell what it says they do. web-ui-outputs.sh has the way in of its first entry.
 # shellcheck source=partial.sh
 . "$LAB_DIR/cases/partial.sh"
 # shellcheck source=manual-steps.sh
