@@ -24,6 +24,7 @@ all_serve() {
 
 LAB_UI=ccmgr HOSTS_ELECTIONS=no host up cc1 cc2 cc3
 give_ssh cc1 cc2 cc3
+give_sudo
 start_controllers "$NODES"
 
 # The function adds the keys that an old keepalived needs.
@@ -52,6 +53,8 @@ types 0 cc1 '. ./example'
 is "the last line is that of the manual" test "$(tail -n 1 out)" = 'verify: OK'
 eventually "all nodes serve the site's certificate" all_serve DNS:own.example.com
 exits 1 cc2 test -e $LIVE
+example "$TASKS" 'Check the result of a task' verify
+types 0 cc2 '. ./example'
 
 active=$(host vip)
 runs "$active" drain

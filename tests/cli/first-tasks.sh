@@ -15,7 +15,7 @@ types() { exits "$1" "$2" env -C "$here" PATH="$OPERATORS_PATH" sh -c "$3"; }
 is_well() { host exec cc1 cmonha-ui status --cluster >out 2>err; }
 
 # shellcheck disable=SC2086 # lists
-LAB_UI=ccmgr HOSTS_ELECTIONS=no host up $NODES $OTHERS && give_ssh $NODES $OTHERS
+LAB_UI=ccmgr HOSTS_ELECTIONS=no host up $NODES $OTHERS && give_ssh $NODES $OTHERS && give_sudo
 for node in $OTHERS; do
 	exits 0 "$node" sed -i 's/--peers [^ ]* --leader [^ ]*/--peers 10.0.0.104,10.0.0.105,10.0.0.106 --leader 10.0.0.104/' \
 		/etc/systemd/system/cmon.service

@@ -20,7 +20,7 @@ probe_is() {
 }
 # nagios STATUS HOST
 nagios() {
-	example conf/man/cmonha-ui-tasks.7.md Monitor check_http
+	example conf/man/cmonha-ui-tasks.7.md "Probe from the users' network" check_http
 	exits "$1" client sh -c "$(sed "s/$VIP/$2/" example)"
 }
 passes() {

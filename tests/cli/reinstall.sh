@@ -13,6 +13,7 @@ admits() { host exec cc1 curl -fsk -o /dev/null -u "stats:$1" 'https://10.0.0.10
 
 HOSTS_ELECTIONS=no host up cc1 cc2
 give_ssh cc1 cc2
+give_sudo
 for node in $NODES; do exits 0 "$node" systemctl start cmon; done
 eventually "cc1 becomes the leader" host lead cc1
 configure cc1 "$NODES" ui.follow=no cluster.advert_interval=100ms cluster.lost_adverts=20
@@ -43,7 +44,7 @@ example "$TASKS" 'Back up and restore' 1
 types 0 cc1 "cd /run && sh $here/example"
 types 0 cc1 "mkdir -p /etc/cmonha-ui/templates; echo later-work >/etc/cmonha-ui/templates/watch.conf; echo '# later-work' >>$CONF"
 example "$TASKS" 'Back up and restore' 2
-types 0 cc1 "cd /run && $(sed 's/ && cmonha-ui verify//' example)"
+types 0 cc1 "cd /run && $(sed 's/ && sudo cmonha-ui verify//' example)"
 exits 1 cc1 grep -r later-work /etc/cmonha-ui
 types 0 cc1 'grep -rl later-work /run/before-restore.*'
 lines out 2

@@ -115,6 +115,15 @@ give_ssh() {
 	for each; do cp "$HOSTS/$each/pid" "pid.$each"; done
 }
 
+# give_sudo: after give_ssh, adds a sudo for the manuals' commands. What it runs cannot log in to any host, like root at many sites.
+give_sudo() {
+	cat >own/sudo <<-'END'
+		#!/bin/sh
+		PATH=/usr/sbin:/usr/bin:/sbin:/bin exec "$@"
+	END
+	chmod +x own/sudo
+}
+
 # initialize HOST WORD…: runs init with these words. Tests set short advertisement intervals to save time, which cannot be had with a
 # keepalived that needs VRRP version 2.
 initialize() {

@@ -9,11 +9,11 @@ manual_with() { grep -lxF -e "## $2" -e "### $2" "$MANUALS"/cmonha-ui*."$1".md |
 # manual_block SECTION HEADING NUMBER: prints that example below the heading.
 manual_block() { example_in "$(manual_with "$1" "$2")" "$2" "$3"; }
 
-# manual_run NODE HEADING NUMBER: runs that example of a page in section 7.
+# manual_run NODE HEADING NUMBER: runs that example of a page in section 7, as root. The nodes have no sudo.
 manual_run() {
 	local commands
 	commands=$(manual_block 7 "$2" "$3")
-	quietly node_exec "$1" bash -exc "$commands" </dev/null
+	quietly node_exec "$1" bash -exc "sudo() { \"\$@\"; }; $commands" </dev/null
 }
 
 # manual_names HEADING COMMAND: the text below that heading in section 7 has the command.

@@ -268,11 +268,13 @@ start_unit() {
 	echo $! >pid
 }
 start_exporter() {
+	local commands
+	commands=$(manual_block 7 "Probe from the users' network" blackbox.yml)
 	mkdir -p "$EXPORTER/etc"
 	"$LAB" copy cc1:/usr/share/cmonha-ui/monitoring/blackbox.yml "$EXPORTER/blackbox.yml"
 	ip netns exec "$USERS" env -C "$EXPORTER" bash -ec "mount --bind etc /etc/prometheus
 		$(declare -f start_unit); systemctl() { start_unit \"\$@\"; }
-		$(manual_block 7 Monitor blackbox.yml)"
+		$commands"
 }
 stop_exporter() { kill "$(cat "$EXPORTER/pid")" && wait_until 10 has_no_exporter; }
 has_no_exporter() { [ -z "$(ip netns pids "$USERS")" ]; }
@@ -292,8 +294,8 @@ probe_by_the_manual() {
 	add_users_host
 	panel_shows null || wrong "the dashboard shows a result without a probe"
 	start_exporter
-	manual_run cc1 Monitor rules.yml
-	manual_run cc1 Monitor probe-production.yml
+	manual_run cc1 'Monitor with Prometheus' rules.yml
+	manual_run cc1 "Probe from the users' network" probe-production.yml
 	node_exec cc1 cat /etc/prometheus/cmonha-ui/production.json | cmp - "$PROMETHEUS/cmonha-ui/lab.json"
 	"$LAB" copy cc1:/etc/prometheus/cmonha-ui/probe-production.yml "$PROBE_TARGETS"
 	wait_until 30 panel_shows 1 || wrong "no probe succeeds: $(api targets) $(cat "$EXPORTER/log")"

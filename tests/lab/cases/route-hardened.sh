@@ -112,7 +112,7 @@ page_password() { node_exec cc1 sed -n 's/^stats //p' /etc/cmonha-ui/stats.passw
 new_passwords() {
 	local old new node
 	old=$(page_password)
-	types cc1 "sudo $(manual_block 7 "Change the cluster page's password" 1)"
+	types cc1 "$(manual_block 7 "Change the cluster page's password" 1)"
 	new=$(page_password)
 	for node in "${NODES[@]}"; do
 		centrally_logged "$node" '"author":"op1 on cc1"' '"change":"passwords"'
