@@ -43,7 +43,8 @@ harden_node() {
 }
 give_key() {
 	node_exec "$1" runuser -u $ADMINISTRATOR -- sh -ec 'umask 077; cd; mkdir -p .ssh; cat >.ssh/id_ecdsa
-		ssh-keygen -y -f .ssh/id_ecdsa >.ssh/authorized_keys; echo StrictHostKeyChecking accept-new >.ssh/config' <"$LAB_RUN/ssh-key"
+		ssh-keygen -y -f .ssh/id_ecdsa >.ssh/authorized_keys' <"$LAB_RUN/ssh-key"
+	node_exec "$1" sh -c 'umask 022; cat >/etc/ssh/ssh_known_hosts' <"$LAB_RUN/known_hosts"
 }
 reboot_node() { "$LAB" shutdown "$1" && "$LAB" boot "$1"; }
 is_hardened() {
@@ -57,6 +58,9 @@ hardened() {
 	quietly "$LAB" fetch $("$LAB_DIR/harden" --packages)
 	quietly on_all harden_node
 	node_exec cc1 sh -ec 'ssh-keygen -q -t ecdsa -N "" -f /run/key; cat /run/key; rm /run/key*' >"$LAB_RUN/ssh-key"
+	for node in "${NODES[@]}"; do
+		echo "$node,$(node_address "$node") $(node_exec "$node" cat /etc/ssh/ssh_host_ecdsa_key.pub)"
+	done >"$LAB_RUN/known_hosts"
 	on_all give_key
 	quietly on_all reboot_node
 	for node in "${NODES[@]}"; do is_hardened "$node"; done
