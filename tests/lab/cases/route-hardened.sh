@@ -148,7 +148,7 @@ is_smallest() {
 
 made_smaller() {
 	local node
-	types cc1 "sudo sh -c 'printf \"[check]\nserver = systemd\n\" >>/etc/cmonha-ui/cluster.conf'; cmonha-ui apply --cluster"
+	types cc1 "sudo sed -i '/^\[check\]/a server = systemd' /etc/cmonha-ui/cluster.conf; cmonha-ui apply --cluster"
 	for node in "${NODES[@]}"; do
 		centrally_logged "$node" '"settings":\{"\[check\] server":"systemd"\}'
 		show_changes "$node" 1
