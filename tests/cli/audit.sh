@@ -113,7 +113,17 @@ types 0 cc2 'cmonha-ui apply --cluster; mv /dev/log.away /dev/log'
 says err 'cc2: warning: this change is missing from syslog (/dev/log: No such file or directory): {"kind":"apply"'
 logged_changes cc1 '.settings == {"[ui] client_connections": "400"}'
 
-types 0 cc2 'cmonha-ui remove; cmonha-ui remove'
+# A command whose terminal hangs up in the middle finishes its change, and logs it before it ends. systemctl sends that signal here.
+# shellcheck disable=SC2016 # for that script
+printf '%s\n' '#!/bin/sh' 'case " $* " in *" reload"* | *" stop "*) kill -HUP "$(cat /run/command.pid)" ;; esac' 'exec systemctl.whole "$@"' >hangs-up
+types 0 cc2 "cd /usr/bin; cp systemctl systemctl.whole; install $here/hangs-up systemctl.new; mv systemctl.new systemctl"
+hung_up() { types 129 cc2 "sh -c 'echo \$\$ >/run/command.pid; exec cmonha-ui $1' || exit"; }
+limit_connections cc2 500
+hung_up apply
+hung_up 'drain --force'
+logged_changes cc2 '.settings == {"[ui] client_connections": "500"}' '.kind == "drain"'
+hung_up remove
+types 0 cc2 'cmonha-ui remove'
 logged_changes cc2 '. == {kind: "remove", node: "cc2", author: "op1"}'
 
 cat "$HOSTS"/cc?/syslog >all

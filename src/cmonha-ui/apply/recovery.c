@@ -159,8 +159,7 @@ recover(const struct machine *machine, struct scope *scope, bool at_start)
 	return result;
 }
 
-/* The interrupted command has logged nothing, so this is the only trace of its change.
- */
+/* The interrupted command has logged nothing, so only this line shows its change. */
 static enum recovery
 recover_and_log(const struct machine *machine, struct scope *scope, bool at_start)
 {
@@ -168,17 +167,21 @@ recover_and_log(const struct machine *machine, struct scope *scope, bool at_star
 	json_auto_t *settings = NULL;
 	AUTO(text) abandoned = {0};
 	enum recovery result;
+	sigset_t signals;
 
 	file_read_below(machine->root, CLUSTER_FILE_APPLIED, &abandoned);
+	recovery_hold_signals(&signals);
 	result = recover(machine, scope, at_start);
-	if (result <= RECOVERY_NONE)
-		return result;
-	applied = applied_read(machine->root);
-	settings = changelog_compare_settings(machine, &abandoned);
-	audit_log(machine, &(struct audit_entry){.kind = "rollback",
-			       .self = applied->self,
-			       .trigger = "an apply or a removal was interrupted",
-			       .settings = settings});
+	if (result > RECOVERY_NONE) {
+		applied = applied_read(machine->root);
+		settings = changelog_compare_settings(machine, &abandoned);
+		audit_log(
+		    machine, &(struct audit_entry){.kind = "rollback",
+				 .self = applied->self,
+				 .trigger = "an apply or a removal was interrupted",
+				 .settings = settings});
+	}
+	recovery_release_signals(&signals);
 	return result;
 }
 

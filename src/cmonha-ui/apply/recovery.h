@@ -41,7 +41,8 @@ enum recovery recovery_run_at_start(const struct machine *machine);
 
 /*
  * Holds back the signals by which a terminal, a session or a timeout ends a command, so
- * that it does not end with half of the machine changed. They act at the release.
+ * that it ends neither with half of the machine changed nor before it has logged its
+ * change. They act at the release. The calls can be nested.
  */
 void recovery_hold_signals(sigset_t *before);
 void recovery_release_signals(const sigset_t *before);
