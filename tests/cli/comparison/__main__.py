@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 
 import client
 import connections
+import differences
 import fronts
 import losses
 import messages
@@ -25,7 +26,7 @@ from messages import Case, Message, Progress
 NODE, VIP = "10.0.0.101", "10.0.0.200"
 WEB_UI, PLAIN_WEB_UI, CONTROLLER = Address(NODE, 443), Address(NODE, 80, False), Address(NODE, 9501)
 PEOPLE, PROGRAMS = ("browser", "script", "program"), ("program", "program", "s9s")
-MANUAL = pathlib.Path(__file__).parents[3] / "conf/man/cmonha-ui-failover.7.md"
+MANUAL = pathlib.Path(__file__).parents[3] / "conf/man/cmonha-ui-network.7.md"
 numbers = itertools.count(1)
 
 
@@ -217,8 +218,9 @@ def main() -> int:
             examine_connections(way)
             compare_fronts(way, options.pem)
         compare_losses(reading, options.pem)
-    manual = MANUAL.read_text()
-    report("the manual lists these differences", [each for each, _, _ in DIFFERENCES if f"* **{each}**" not in manual])
+    listed = f"{MANUAL.read_text()}{differences.__doc__}"
+    report("the manual or differences.py lists each difference",
+           [each for each, _, _ in DIFFERENCES if f"* **{each}**" not in listed])
     return 0
 
 

@@ -1,7 +1,22 @@
 """The intended differences between a request through cmonha-ui and a direct one.
 
 Each function undoes one of them in both exchanges, and asserts what is promised instead. Whatever still differs
-is a fault. The titles are those of the list "What differs from a direct connection" in cmonha-ui-failover(7).
+is a fault. Each title in DIFFERENCES must be listed, either under "What differs from a direct connection" in
+cmonha-ui-network(7), or below. The manual has what a user can act on. These are the remaining differences and details:
+
+* **Spelling**: The controller gets the usual header names with capitals, although HAProxy otherwise writes lower case.
+* **Redirects**: A browser's read that would get status 502 is not redirected if it carries credentials, or if the
+  leader port has already sent it twice.
+* **Write requests**: Each gets a new connection to the web UI and to the controller. A reply below 32 kB is held back
+  until it is complete.
+* **The server name**: The TLS handshake with the web server carries the host name that the user has asked for. A ccmgr
+  that has its own certificate from Let's Encrypt gets the name in that certificate instead.
+* **Expect**: CMON may need this header for a body above 1 kB, so the controller gets it from that size on. Above 60 kB
+  it is left out, because HAProxy before 3.3 would then often cut off the reply.
+* **Compression**: The leader port has to read CMON's status in the reply. So it removes Accept-Encoding, and holds back
+  the first 60 kB of a reply, unless the content type is that of a stream.
+* **Logins**: The leader port closes the connection after the response to a login, because ccmgr never uses that
+  connection again.
 """
 
 from collections.abc import Callable

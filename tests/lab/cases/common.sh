@@ -192,7 +192,7 @@ said() {
 prints() { node_exec "${@:2}" 2>&1 | grep -qE -- "$1"; }
 
 # include_line: the manual's line for a firewall that flushes the ruleset.
-include_line() { example_in conf/man/cmonha-ui-network.7.md Firewall 'include "'; }
+include_line() { example_in conf/man/cmonha-ui-network.7.md '' 'include "'; }
 
 # One self-signed certificate on all nodes, for the line $CERTIFICATE in [ui].
 # shellcheck disable=SC2034 # for the other cases

@@ -54,7 +54,7 @@ adverts_from_off_link() {
 # The rules of the manual page, loaded as they are there: forged advertisements end in the kernel, those of the peers do not.
 rules_of_the_manual() {
 	local node result=0
-	example_in conf/man/cmonha-ui-network.7.md Firewall cmonha_vrrp >"$LAB_RUN/vrrp.nft"
+	example_in conf/man/cmonha-ui-network.7.md '' cmonha_vrrp >"$LAB_RUN/vrrp.nft"
 	not_on_the_first
 	for node in "${NODES[@]}"; do ip netns exec "$LAB_NS$node" nft -f "$LAB_RUN/vrrp.nft"; done
 	(adverts_of_a_stranger && adverts_from_off_link && both_counted "$(holder)") || result=1

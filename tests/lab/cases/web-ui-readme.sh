@@ -7,7 +7,7 @@
 # shellcheck source=readme-steps.sh
 . "$LAB_DIR/cases/readme-steps.sh"
 
-# opened ROW: prints nftables rules that accept what this row of the table names.
+# opened SOURCE: prints nftables rules that accept what the table's rows for this source list.
 opened() {
 	local cell match=''
 	cell=$(awk -F ' *[|] *' -v row="$1" '$2 == row { print $4 }' "$LAB_DIR/../../conf/man/cmonha-ui-network.7.md")

@@ -29,7 +29,7 @@ renumber() {
 # The rule that resets such connections is the manual's, as it stands.
 protect() {
 	local rule
-	rule=$(example_in conf/man/cmonha-ui-network.7.md Firewall 'iptables -I')
+	rule=$(example_in conf/man/cmonha-ui-network.7.md '' 'iptables -I')
 	node_exec "$1" sh -ec "ip route add ${BANNED%.*}.0/24 via $LAB_NET.10
 		iptables -A INPUT -m conntrack --ctstate INVALID -j DROP
 		iptables -A INPUT -p tcp ! --syn -m conntrack --ctstate NEW -j DROP
