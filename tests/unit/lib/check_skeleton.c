@@ -179,9 +179,10 @@ TEST(explains_itself)
 		ck_assert_msg(strstr(file.data, wanted), "%s", wanted);
 	}
 	ck_assert_ptr_nonnull(strstr(file.data,
-	    "\n\n# VRRP virtual router ID. Clusters on one segment may have the same, "
-	    "since\n# they use unicast, but no multicast VRRP router there may.\n"
-	    "#virtual_router_id = 51\n\n# VRRP version."));
+	    "\n\n# The ID of this cluster in VRRP, the protocol by which keepalived moves the\n"
+	    "# virtual IP. It must differ from the ID of every router that uses multicast\n"
+	    "# VRRP on the same network segment.\n"
+	    "#virtual_router_id = 51\n\n# The version of VRRP"));
 	for (char *line = strtok(file.data, "\n"); line; line = strtok(NULL, "\n")) {
 		ck_assert_msg(strlen(line) <= 80, "%s", line);
 		if (line[0] != '#')
