@@ -4,9 +4,9 @@
  * what stopping the node will mean for users, and which other nodes are drained too.
  *
  * Stopping a node also stops its two parts of ClusterControl. Its web server, the "web
- * UI", keeps the sessions of the users who are logged in there. Its "controller", the
- * daemon cmon, may be needed for the majority that elects the controller which serves
- * the data.
+ * UI", keeps the sessions of the users who are logged in there. Its "controller" is the
+ * daemon cmon. The controllers elect a leader by majority, and only the leader serves
+ * data, so stopping too many of them ends the service.
  *
  * The module does no I/O. In both functions, `self` is the node that is being drained.
  * `answers` has the status that each node has reported at /status, in the order of

@@ -10,14 +10,18 @@
  * at a slightly different time. Adding up their failed spans would count one outage
  * several times, and would overstate its length. So this module sweeps over the spans
  * in the order of time, and asks span_judge() for the level wherever a span begins or
- * ends. It then removes the phases that are too short to be more than an effect of the
- * turns.
+ * ends. Three corrections then remove the effects of the turns:
+ *
+ *  - While one node's requests pass and another's fail, the nodes contradict each
+ *    other. Up to 1.5 s of that count as served. A longer contradiction is unknown.
+ *  - An outage or an unknown time of less than 1.5 s gets the level of the phase before
+ *    it.
+ *  - So does service of less than 0.5 s, which therefore does not split an outage.
  *
  * For example, the requests of cc2 fail from 10:00:00.2 to 10:00:04.0, and those of cc3
  * from 10:00:01.2 to 10:00:04.3. Before and after those times, each node's requests
- * pass. While any node's requests pass, users can be served too, so there is one
- * outage, from 10:00:01.2 to 10:00:04.0. Had it been shorter than 1.5 s, it would have
- * counted as served.
+ * pass. The nodes contradict each other for 1 s at the beginning and for 0.3 s at the
+ * end, which counts as served. So there is one outage, from 10:00:01.2 to 10:00:04.0.
  *
  * The module does no I/O.
  */
@@ -29,21 +33,22 @@
 /* At most this many nodes can have spans at one time, as each needs a bit in a set. */
 #define OBSERVERS_MAX 64
 
-/* One phase. It lasts until the next one begins, and the last one until FOREVER. */
+/*
+ * One phase. It lasts until the next one begins. The last phase lasts until FOREVER,
+ * and is unknown if all spans have ended.
+ */
 struct phase {
 	/* The phase lasts between these times, in milliseconds since the Epoch. */
 	int64_t begin, end;
 	/*
 	 * This is the first moment of the phase at which no node was measuring, or
-	 * `end` if there is none. If it lies near the beginning of an outage, all nodes
-	 * have stopped together, as in a shutdown of the whole cluster.
+	 * `end` if there is none. Such time is part of an outage if the nodes have
+	 * recorded afterwards that they were down. If it lies near the beginning of an
+	 * outage, all nodes have stopped together, as in a shutdown of the whole
+	 * cluster.
 	 */
 	int64_t ran_until;
-	/*
-	 * This says whether users were served. It is never USERS_DISPUTED: if the nodes
-	 * contradict each other for less than 1.5 s, that time counts as served, and
-	 * otherwise as unknown.
-	 */
+	/* This is USERS_SERVED, USERS_NOT_SERVED or USERS_UNKNOWN. */
 	enum service_level level;
 	/*
 	 * This mask of enum outage_cause (event_words.h) says why users were not
@@ -56,9 +61,10 @@ struct phase {
 	 */
 	const char *reason;
 	/*
-	 * An outage is joined from pieces, which may have different reasons. The
-	 * longest piece that has a reason, or in which the nodes were down, supplies
-	 * `reason`. This is the length of that piece.
+	 * This is working state of phases_find(). The reason can change within an
+	 * outage, and the one that has lasted longest without a change becomes
+	 * `reason`. This is how long it has lasted. Time in which the nodes were down
+	 * competes too, with no reason.
 	 */
 	int64_t reason_ms;
 	/*

@@ -30,10 +30,12 @@
 #define DRAIN_CLAIMED "claimed"
 
 /*
- * Opens an intent that claims the turn. The caller must hold the node's lock, which
- * lets only one command at a time change the node, and is not the lock on an intent's
- * file. Returns a descriptor whose closing ends the intent, or -1 after logging a
- * warning. The other functions take that descriptor as `intent`.
+ * Opens an intent that claims the turn; if another drain is ahead, the caller steps
+ * back with drain_intent_set(). For the moment of this call, the caller must hold the
+ * node's lock (deploy/machine.h), which lets only one command at a time change the
+ * node. That is not the lock on an intent's file. Returns a descriptor whose closing
+ * ends the intent, or -1 after logging a warning. The other functions take that
+ * descriptor as `intent`.
  */
 int drain_intent_open(const char *root);
 
