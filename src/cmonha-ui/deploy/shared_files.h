@@ -4,7 +4,8 @@
  * digest would let anybody guess offline. So only its first byte is published: that
  * confirms no guess, and still shows 255 of 256 differences.
  *
- * cmonhachk(8) describes the published record, as the member shared_files of /status.
+ * status.schema.json describes the published record, as the field shared_files of
+ * /status.
  */
 #ifndef CMONHA_DEPLOY_SHARED_FILES_H
 #define CMONHA_DEPLOY_SHARED_FILES_H

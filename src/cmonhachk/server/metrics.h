@@ -1,6 +1,6 @@
 /*
  * The body of /metrics: the numbers of /status for collectors.
- * cmonhachk(8) has a table of the metrics. Owns their names and nothing else.
+ * cmonha-ui-monitoring(7) lists the metrics. Owns their names and nothing else.
  */
 #ifndef CMONHA_SERVER_METRICS_H
 #define CMONHA_SERVER_METRICS_H

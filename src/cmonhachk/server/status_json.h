@@ -1,7 +1,7 @@
 /*
  * The body of /status, and the output of the command line with --json: all that is
- * known, for programs. cmonhachk(8) describes the less obvious fields, and
- * status.schema.json their types. Owns the field names and nothing else.
+ * known, for programs. status.schema.json gives the types of the fields, and
+ * describes the less obvious ones. Owns the field names and nothing else.
  */
 #ifndef CMONHA_SERVER_STATUS_JSON_H
 #define CMONHA_SERVER_STATUS_JSON_H

@@ -34,8 +34,8 @@ struct node_state {
 	 *	edited    whether the cluster file differs from the applied one; null if
 	 *	          one of them cannot be read
 	 *	certificate  of certificate_record.h; missing if none is served
-	 *	shared_files, restart_pending, drain_turn  as in cmonhachk(8)
-	 *	problems  of cluster/finding.h; the kinds are in cmonhachk(8)
+	 *	shared_files, restart_pending, drain_turn  as in status.schema.json
+	 *	problems  of cluster/finding.h; see cmonha-ui-monitoring(7)
 	 *	notes     the same for advice, of inspection_report.h
 	 */
 	json_t *facts;

@@ -63,8 +63,8 @@ struct prefix_list cluster_state_entrances(const struct cluster_state *state);
 json_t *cluster_state_leadership(const struct cluster_state *state);
 
 /*
- * Returns {served, since_ms, cause, text, url} for json_decref(), as cmonha-ui(8)
- * documents it.
+ * Returns {served, since_ms, cause, text, url} for json_decref(), as
+ * cmonha-ui-monitoring(7) documents it.
  */
 json_t *cluster_state_service(const struct cluster_state *state);
 

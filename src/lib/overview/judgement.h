@@ -12,7 +12,7 @@
 #include "overview/cluster_state.h"
 
 /*
- * A new object, for json_decref(), as documented in cmonha-ui(8):
+ * A new object, for json_decref(), as documented in cmonha-ui-monitoring(7):
  *
  *	nodes     [{name, address, fault, status}]; fault or status is null
  *	service, leadership, mode, needs_leader  of cluster_state.h

@@ -153,7 +153,7 @@ elsewhere_begin() {
 elsewhere_end() { check_of_cc3 "$(cat "$LAB_RUN/elsewhere")"; }
 check_of_cc3() { haproxy_do cc3 "set server $BACKEND/$(cat "$LAB_RUN/elsewhere") check-addr $(node_address "$1")"; }
 
-# It ends with a reload, as cmonhachk(8) says.
+# It ends with a reload, as cmonha-ui-monitoring(7) says.
 drained_begin() { haproxy_do cc3 "set server $BACKEND/$(other "$(leader)") state maint"; }
 drained_end() { node_exec cc3 systemctl reload cmonha-ui-haproxy.service; }
 

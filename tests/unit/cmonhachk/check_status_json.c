@@ -1,5 +1,5 @@
 /*
- * The fields of /status, as cmonhachk(8) lists them: names, kinds and values.
+ * The fields of /status, as status.schema.json lists them: names, kinds and values.
  */
 #include <jansson.h>
 #include <stdio.h>
