@@ -32,7 +32,7 @@ expect 0 check added.conf
 silent err
 sed '/^\[ui\]/a shared_login = no' first.conf >added.conf
 expect 78 check added.conf
-says err 'duplicate key'
+says err 'duplicate setting'
 expect 0 check first.conf
 silent err
 expect 73 init "$@" --config new/made/cluster.conf
@@ -68,7 +68,7 @@ expect 64 init --node cc1=10.0.0.101 --config other.conf
 expect 64 init "$@" --config other.conf --set port=1
 expect 64 init "$@" --config other.conf --set check.port
 expect 64 init "$@" --config other.conf --set check.bogus=1
-says err '--set names a key that does not exist'
+says err '--set has an unknown setting'
 expect 64 init "$@" --config other.conf --set node.priority=1
 expect 64 init "$@" --config other.conf --node 10.0.0.104
 says err 'give each node a name and an address, as in cc1=10.0.0.101'

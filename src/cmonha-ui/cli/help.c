@@ -29,7 +29,7 @@ print_overview(void)
 	puts(
 	    "\n\"cmonha-ui help COMMAND\" describes the options of a command, "
 	    "\"cmonha-ui help\n"
-	    "config\" the keys of the cluster file, " CLUSTER_FILE ".\n"
+	    "config\" the settings of the cluster file, " CLUSTER_FILE ".\n"
 	    "See also cmonha-ui(8).\n\n"
 	    "A first setup, on one node, when all nodes have the package:\n"
 	    "    sudo cmonha-ui init --vip 10.0.0.200 --certificate self-signed \\\n"

@@ -78,7 +78,7 @@ skeleton_write(const struct skeleton *skeleton, struct text *file)
 
 		if (section >= SECTION_NODE ||
 		    !key_find(section, skeleton->settings[i].key))
-			reason = "--set names a key that does not exist";
+			reason = "--set has an unknown setting";
 		else if (strchr(skeleton->settings[i].value, '\n'))
 			reason = "the value of a setting contains a line break";
 	}

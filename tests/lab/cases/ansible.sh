@@ -144,7 +144,7 @@ wrong_is_named() {
 	not_played 'cmonha_ui_certificate: the file has no certificate' cmonha_ui_certificate=inventory.ini
 	not_played 'cmonha_ui_hosts: the inventory does not have cc4' cmonha_ui_hosts=cc1,cc2,cc3,cc4
 	not_played 'cmonha_ui_hosts: .* does not have cc1' '{"cmonha_ui_hosts": ["cc2", "cc3"]}'
-	not_played 'virtual_router: unknown key' '{"cmonha_ui_settings": {"cluster": {"virtual_router": 7}}}'
+	not_played 'virtual_router: unknown setting' '{"cmonha_ui_settings": {"cluster": {"virtual_router": 7}}}'
 	for variable in cmonha_ui_key cmonha_ui_repository; do
 		sed -i.kept "/^$variable=/d" "$ANSIBLE/inventory.ini"
 		not_played "$variable: the .* is required" ''

@@ -37,7 +37,7 @@ bad_file() {
 	local status=0
 	node_exec cc1 cmonha-ui apply 2>"$LAB_RUN/apply.err" || status=$?
 	[ "$status" = 78 ] || wrong "exit status $status"
-	grep -qE '^/etc/cmonha-ui/cluster.conf:[0-9]+: \[node cc3\] vipp: unknown key' "$LAB_RUN/apply.err" || wrong "$(cat "$LAB_RUN/apply.err")"
+	grep -qE '^/etc/cmonha-ui/cluster.conf:[0-9]+: \[node cc3\] vipp: unknown setting' "$LAB_RUN/apply.err" || wrong "$(cat "$LAB_RUN/apply.err")"
 	node_exec cc1 systemctl restart "$(check_unit cc1)"
 	wait_until 5 answers cc1 || wrong "the check does not work from what is in force"
 	node_exec cc1 sed -i "\$d" /etc/cmonha-ui/cluster.conf

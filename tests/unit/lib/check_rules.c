@@ -29,7 +29,7 @@ static const struct {
     /* Behind a load balancer. */
     {"[cluster]\nvip = none\n" NODES, ""},
     {"[cluster]\nvip = none\n[ui]\nrpc_address = yes\n" NODES,
-	"f:4: [ui] rpc_address: needs a virtual IP: delete this key, add the load balancer to allow in [check], and let it forward port 9501 to the controller that passes GET /leader at port 9201\n"},
+	"f:4: [ui] rpc_address: needs a virtual IP: delete this setting, add the load balancer to allow in [check], and let it forward port 9501 to the controller that passes GET /leader at port 9201\n"},
     /* Addresses. */
     {"[cluster]\nvip = 127.92.2.200, 127.92.1.1\n" NODES,
 	"f:2: [cluster] vip: 127.92.1.1 is a loopback address, which other nodes "
@@ -82,7 +82,7 @@ static const struct {
 	"must be of that family\n"},
     {"[cluster]\nvip = 2001:db8::c8\nvrrp_version = 2\n" IPV6_NODES,
 	"f:3: [cluster] vrrp_version: version 2 cannot run between nodes with IPv6 "
-	"addresses: leave out this key, since version 3 works there with every keepalived\n"},
+	"addresses: leave out this setting, since version 3 works there with every keepalived\n"},
     {"[cluster]\nvip = none\nvrrp_version = 2\nadvert_interval = 50ms\n" IPV6_NODES,
 	""},
     {VIP "vrrp_version = 2\n" CC1 CC2
@@ -164,7 +164,7 @@ static const struct {
 	"f:3: [cluster] advert_interval: must be a multiple of 10ms\n"},
     {VIP "advert_interval = 1205ms\nvrrp_version = 2\n" NODES,
 	"f:3: [cluster] advert_interval: must be whole seconds with vrrp_version = 2: "
-	"write 2s, or leave out this key\n"},
+	"write 2s, or leave out this setting\n"},
 };
 
 TEST_CASE(rules)

@@ -197,12 +197,12 @@ TEST(explains_itself)
 static const struct {
 	const char *section, *key, *nodes, *reason;
 } wrongs[] = {
-    {"cluster", "vips", THREE, "--set names a key that does not exist"},
-    {"Cluster", "vip", THREE, "--set names a key that does not exist"},
-    {"node", "priority", THREE, "--set names a key that does not exist"},
-    {"node cc1", "priority", THREE, "--set names a key that does not exist"},
-    {"", "", THREE, "--set names a key that does not exist"},
-    {"ui", "port", THREE, "--set names a key that does not exist"},
+    {"cluster", "vips", THREE, "--set has an unknown setting"},
+    {"Cluster", "vip", THREE, "--set has an unknown setting"},
+    {"node", "priority", THREE, "--set has an unknown setting"},
+    {"node cc1", "priority", THREE, "--set has an unknown setting"},
+    {"", "", THREE, "--set has an unknown setting"},
+    {"ui", "port", THREE, "--set has an unknown setting"},
     {"ui", "stats", "10.0.0.101",
 	"give each node a name and an address, as in cc1=10.0.0.101"},
     {"ui", "stats", "cc1=10.0.0.101,",

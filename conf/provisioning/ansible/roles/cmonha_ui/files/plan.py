@@ -143,13 +143,13 @@ def check_cluster_variables(request: dict[str, Any]) -> None:
             "must be LISTEN:PORT in quotes, a list of them, or empty")
     require("settings", set(settings) <= {"cluster", "ui", "check"}
             and all(isinstance(keys or {}, dict) for keys in settings.values()),
-            "may have the sections cluster, ui and check, each with keys and values")
+            "may have the sections cluster, ui and check, each with settings and their values")
     require("passwords", request["password_users"] in ([], ["admin", "stats"], ["stats", "admin"]),
             "must have the users admin and stats, each with one line of 1 to 128 characters, or be empty")
     require("certificate", isinstance(request["certificate"] or "", str), "must be self-signed, a file, or empty")
     for key in ("forward", "follow", "certificate", "shared_login"):
         require(key, not (request[key] and key in (settings.get("ui") or {})),
-                f"must be unset if cmonha_ui_settings has the key {key}")
+                f"must be unset if cmonha_ui_settings has the setting {key}")
     require("certificate_key", not request["certificate_key"] or is_file(request["certificate"]),
             "needs a file in cmonha_ui_certificate")
     require("certificate_names", all(re.fullmatch(r"[\w*.:-]+", name) for name in request["certificate_names"]),
@@ -325,7 +325,7 @@ class Planner:
             sections["check"] = spell_all(settings["check"])
         for host in self.members:
             require("node_settings", "address" not in host.settings,
-                    f"must have keys and values for {host.name}, whose address belongs in cmonha_ui_address")
+                    f"must have settings and their values for {host.name}, whose address belongs in cmonha_ui_address")
             sections[f"node {host.name}"] = {"address": host.address, **spell_all(host.settings)}
         return {name: {key: value for key, value in keys.items() if value} for name, keys in sections.items()}
 

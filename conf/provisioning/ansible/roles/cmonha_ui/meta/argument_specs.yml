@@ -75,9 +75,9 @@ argument_specs:
         type: raw
       cmonha_ui_settings:
         description:
-          - Any other keys of cmonha-ui.conf(5), below C(cluster), C(ui) and C(check). A value may be a list.
+          - Any other settings of cmonha-ui.conf(5), below C(cluster), C(ui) and C(check). A value may be a list.
           - "For example, C({ui: {redirect_81: false}}) lets port 81 serve users instead of redirecting them."
-          - A key that no variable sets is removed from the cluster file.
+          - A setting that no variable sets is removed from the cluster file.
         type: dict
       cmonha_ui_passwords:
         description:
@@ -90,7 +90,7 @@ argument_specs:
           - Set it in the inventory. The default is the address by which Ansible reaches the host.
         type: str
       cmonha_ui_node_settings:
-        description: The other keys of the host's section, such as C(priority) and C(roles). Set it in the inventory.
+        description: The other settings of the host's section, such as C(priority) and C(roles). Set it in the inventory.
         type: dict
       cmonha_ui_fail_on:
         description: The lowest severity at which a problem that C(cmonha-ui verify) finds fails the play.
