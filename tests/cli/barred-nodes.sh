@@ -14,7 +14,7 @@ for node in $NODES; do
 done
 record_moves
 apply_all
-eventually "the holder warns" warns cc1 'unless users try in vain'
+eventually "the holder warns" warns cc1 'unless users fail to connect'
 # A holder that gives the address away does so 10 s after its first warning, once a standby has been healthy for as long.
 sleep 20
 is "the virtual IP has not moved" has_moved cc1

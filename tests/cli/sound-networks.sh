@@ -45,4 +45,4 @@ label="the holder's own firewall closes port 81, which the network has opened"
 switch_passes
 exits 0 cc2 nft "add table inet site; add chain inet site in { type filter hook input priority 0; }
 	add rule inet site in iif eth1 tcp dport 81 drop"
-eventually "the holder warns" warns cc2 'unless users try in vain'
+eventually "the holder warns" warns cc2 'unless users fail to connect'

@@ -46,7 +46,7 @@ host exec cc1 ip -o monitor address | { grep -qm 1 "eth1 .* $VIP/" && sleep 0.1 
 sleep 1
 exits 0 cc2 cmonha-ui drain
 eventually "the user is served" test -s served
-eventually "the holder warns" warns cc1 'unless users try in vain'
+eventually "the holder warns" warns cc1 'unless users fail to connect'
 exits 0 cc1 systemctl restart cmonha-ui-watch
 stays cc1
 exits 0 client ip neighbour delete "$VIP" dev eth1

@@ -53,5 +53,5 @@ drain_exits() {
 	wait "${2:-$drain}"
 	is "the drain exits with $1" test $? = "$1"
 }
-awaits_requests() { eventually "the drain waits for the job" grep -q 'requests that are under way' "$1"; }
+awaits_requests() { eventually "the drain waits for the job" grep -q 'requests that are in progress' "$1"; }
 lock_is_free() { is "the drain does not hold the lock" host exec cc1 flock --wait 5 /var/lib/cmonha-ui/lock true; }

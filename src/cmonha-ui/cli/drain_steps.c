@@ -50,14 +50,14 @@ drain_await_requests(int intent)
 			return;
 		if (!has_told && clock_left(silent_until) == 0) {
 			log_info("waiting up to %d s for %s", DRAIN_FINISH_SECONDS,
-			    is_busy ? "requests that are under way"
+			    is_busy ? "requests that are in progress"
 				    : "another command");
 			has_told = true;
 		}
 		drain_pause(intent, DRAIN_POLL_MS);
 	}
 	if (requests_are_under_way(begun))
-		log_warnx("requests are still under way, and will be interrupted");
+		log_warnx("requests are still in progress, and will be interrupted");
 }
 
 const char *

@@ -74,7 +74,7 @@ static void
 answer_stranded_writes(clock_ms_t replies_end)
 {
 	const struct write_choice stranded = {.scope = WRITES_MARKED};
-	WAITING("replies to the write requests that are under way");
+	WAITING("replies to the write requests that are in progress");
 
 	while (clock_left(replies_end) > 0 &&
 	       waiting_writes_exist("", &stranded, replies_end))

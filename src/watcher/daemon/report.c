@@ -61,7 +61,7 @@ add_impairment(const struct watched *now, json_t *found)
 			? "it has taken the virtual IP back, because no user could connect to its successor"
 		    : now->syn_monitor.has_seen_no_syn
 			? "no user's connection has arrived since it took the virtual IP"
-			: "it keeps the virtual IP unless users try in vain and another node is healthy");
+			: "it keeps the virtual IP unless users fail to connect and another node is healthy");
 	finding = finding_add(found, "impaired", defect_remedy(defect),
 	    "this node is impaired%s: %s%s",
 	    impairment->handovers && !watched_is_active(now)

@@ -54,7 +54,7 @@ drained() {
 	wait_until 5 balancer_uses cc2 cc3 || wrong "the load balancer still uses cc1"
 	kill -0 "$kept" || wrong "the kept connection has ended before the load balancer could notice"
 	wait "$drain"
-	said 'requests that are under way' "cc. passes the load balancer's check"
+	said 'requests that are in progress' "cc. passes the load balancer's check"
 	wait_until 2 process_is_gone "$kept" || wrong "a client keeps its connection to the drained proxy"
 	node_exec cc1 sh -ec 'systemctl stop cmonha-ui-watch; systemctl restart cmonha-ui-haproxy'
 	wait "$late" || wrong "the job that began during the drain has failed"

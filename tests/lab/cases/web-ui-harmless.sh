@@ -24,7 +24,7 @@ unequal_firewalls() {
 	new_login
 	for node in $(node_names | grep -vx "$active"); do rule "$node" prerouting "$USERS_PORTS ip saddr != $FROM_NODES drop"; done
 	rule "$active" prerouting "$USERS_PORTS ip saddr != $LAB_NET.10 drop"
-	within 30 is_impaired "$active" 'unless users try in vain' || wrong "the holder does not warn"
+	within 30 is_impaired "$active" 'unless users fail to connect' || wrong "the holder does not warn"
 	! within 15 holder_is_not "$active" || wrong "the virtual IP has moved"
 }
 

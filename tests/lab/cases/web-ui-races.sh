@@ -76,7 +76,7 @@ holder_fails_during_drain() {
 	# shellcheck disable=SC2016 # for the node's shell
 	node_exec "$node" sh -c 'cmonha-ui drain & echo $! >/run/drain.pid; wait $!' >"$LAB_RUN/drain" 2>&1 &
 	drain=$!
-	wait_until 5 grep -q 'under way' "$LAB_RUN/drain" || wrong "the drain does not wait: $(cat "$LAB_RUN/drain")"
+	wait_until 5 grep -q 'in progress' "$LAB_RUN/drain" || wrong "the drain does not wait: $(cat "$LAB_RUN/drain")"
 	node_exec "$node" pkill -STOP -F /run/drain.pid
 	rule "$node" input 'iifname eth1 tcp dport { 81, 443 } drop'
 	relieved holder_is_not "$node"
