@@ -53,7 +53,7 @@ says out 'a self-signed certificate'
 host exec cc1 openssl s_server -quiet -accept 4443 -cert "$here/first.crt" -key "$here/first.key" -www >/dev/null 2>&1 &
 eventually "a web server runs" host exec cc1 curl -sk -m 20 -o /dev/null https://127.0.0.1:4443/
 finishes 78 's/^forward.*/forward = 81:4443\/https/'
-says err 'node cc1 has a certificate from an authority'
+says err 'node cc1 has a certificate from a CA'
 exits 1 cc1 grep '^certificate' /run/trial.conf
 echo 'tls_cert: /etc/ssl/cc.crt' | put cc1 $CCMGR/ccmgr.yaml
 finishes 78

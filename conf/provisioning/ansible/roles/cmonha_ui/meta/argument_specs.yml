@@ -63,7 +63,7 @@ argument_specs:
         elements: str
       cmonha_ui_force_certificate:
         description:
-          - Installs a certificate that clients may refuse, such as one with a new private root, or a self-signed one in place of an authority's.
+          - Installs a certificate that clients may refuse, such as one with a new private root, or a self-signed one in place of a certificate from a CA.
           - Set it for one play only. That play applies the cluster file on every node, and so starts services that were stopped.
         type: bool
         default: false
