@@ -75,7 +75,7 @@ says image/etc/ui.pem theirs
 rm image/etc/ui.pem
 for option in '' --force; do
 	expect 0 certificate --root "$here/image" $option
-	says out 'The cluster file names it already'
+	says out 'The cluster file already refers to it'
 done
 expect 0 apply --root "$here/image" --node cc1 --templates "$repository/build/templates"
 is "the copy is the certificate" test "$(openssl x509 -in image/etc/ui.pem)" = "$(openssl x509 -in image/etc/cmonha-ui/haproxy.pem)"

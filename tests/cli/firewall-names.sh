@@ -26,7 +26,7 @@ keeps() {
 
 new_site etc/firewalld/zones/public.xml '<zone><rule><service name="cmonha-ui-admins"/><accept/></rule></zone>'
 keeps cmonha-ui-admins.xml
-says err "a rule of firewalld names the service cmonha-ui-admins, so it is kept as $here/$OWN/cmonha-ui-admins.xml"
+says err "a rule of firewalld refers to the service cmonha-ui-admins, so it is kept as $here/$OWN/cmonha-ui-admins.xml"
 same "$OWN/cmonha-ui-admins.xml" "$repository/conf/firewall/cmonha-ui-admins.xml"
 mode "$OWN/cmonha-ui-admins.xml" 644
 echo "the site's version" | tee edited >"$OWN/cmonha-ui-admins.xml"

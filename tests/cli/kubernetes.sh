@@ -49,4 +49,4 @@ advises 0 apply
 exits 0 cc1 sed -i /^single_controller/d /usr/share/ccmgr/ccmgr.yaml
 web_ui start
 advises 0 remove
-says err 'names its earlier controller again'
+says err 'refers to its earlier controller again'

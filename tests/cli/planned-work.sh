@@ -65,7 +65,7 @@ for node in $NODES; do exits 1 "$node" grep -q 301 $CONF /var/lib/cmonha-ui/clus
 # A follower is removed while its controller runs.
 exits 0 cc3 cmonha-ui remove
 says err 'stopped and disabled the services'
-says err 'ccmgr.yaml names its earlier controller again'
+says err 'ccmgr.yaml refers to its earlier controller again'
 says err 'delete the section [node cc3]'
 says err "this node's controller still runs, and could be elected. The others (cc1, cc2)"
 exits 1 cc3 cmonha-ui status

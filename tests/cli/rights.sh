@@ -19,7 +19,7 @@ done
 label="cmonha-ui render --output ''"
 as_nobody bin/cmonha-ui render --config good.conf --all --output '' >out 2>err
 is "the exit status is 64" test $? -eq 64
-says err "--output must name a directory"
+says err "--output must be a directory"
 label="cmonha-ui check, not as root"
 as_nobody bin/cmonha-ui check good.conf >out 2>err
 is "the exit status is 0" test $? -eq 0

@@ -42,9 +42,9 @@ for node in cc1 cc2; do
 done
 
 label="after a minute"
-warns cc1 unknown 'leader.pid does not name its process'
-warns cc1 unknown 'haproxy.pid does not name its process'
-warns cc2 unknown 'keepalived.pid does not name its process'
+warns cc1 unknown 'leader.pid does not contain its process ID'
+warns cc1 unknown 'haproxy.pid does not contain its process ID'
+warns cc2 unknown 'keepalived.pid does not contain its process ID'
 warns cc2 unknown 'cmonha-ui-inspect.service does not finish'
 warns cc3 unknown 'keepalived runs but reports no VRRP state'
 warns cc3 unknown 'HAProxy runs but the watcher cannot query it'

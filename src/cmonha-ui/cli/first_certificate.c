@@ -91,7 +91,7 @@ validate(struct first_certificate *first, const struct cluster *cluster)
 		    first->path);
 	else
 		log_warnx(
-		    "a private key in another file is named by --set ui.key=FILE");
+		    "if the private key is in another file, use --set ui.key=FILE");
 	return EX_CONFIG;
 }
 

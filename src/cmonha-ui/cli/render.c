@@ -68,7 +68,7 @@ command_render(const struct arguments *arguments)
 	if (arguments->all && arguments->inputs.node)
 		return usage_error("render", "--all and --node exclude each other");
 	if (output && !*output)
-		return usage_error("render", "--output must name a directory");
+		return usage_error("render", "--output must be a directory");
 	context = context_create(&arguments->inputs);
 	if (arguments->all)
 		return render_all(context, output);

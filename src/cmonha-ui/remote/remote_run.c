@@ -299,7 +299,7 @@ verify_and_report(
 	if (result == PAGE_CHECK_FAILED || !has_data) {
 		recall_firewalls(run);
 		log_info(
-		    "the nodes keep the new configuration; run \"cmonha-ui verify\"%s, which names each problem with its remedy",
+		    "the nodes keep the new configuration; run \"cmonha-ui verify\"%s, which reports each problem with its remedy",
 		    result == PAGE_CHECK_FAILED ? " on the node that got no page" : "");
 	}
 }

@@ -75,7 +75,7 @@ parse_nodes(struct login_request *request, char *list)
 		if (state == name || (!streq(state, "=0") && !streq(state, "=1")))
 			return "X-Cmonha-Nodes must be a list of NAME=0 and NAME=1.";
 		if (request->node_count == NODES_MAX)
-			return "X-Cmonha-Nodes names more nodes than a cluster can have.";
+			return "X-Cmonha-Nodes lists more nodes than a cluster can have.";
 		request->nodes[request->node_count++] =
 		    (struct login_node){.name = name, .is_up = state[1] == '1'};
 		*state = '\0';

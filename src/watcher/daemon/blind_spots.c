@@ -154,7 +154,7 @@ add_pid_file(const struct service_row *unit, json_t *findings)
 	    FORMAT("run \"systemctl %s %s\"%s", is_reloaded ? "reload" : "restart",
 		unit->unit,
 		is_reloaded ? "" : ", which moves the virtual IP away from this node"),
-	    "%s runs but %s does not name its process, so its faults may go unnoticed",
+	    "%s runs but %s does not contain its process ID, so its faults may go unnoticed",
 	    unit->unit, unit->pid_file);
 }
 

@@ -26,7 +26,7 @@ static const struct {
 } defects[] = {
     [DEFECT_NONE] = {"it has not been healthy for long enough", NULL},
     [DEFECT_NO_DATA] = {"its HAProxy reaches no web UI that has the leader's data",
-	"run \"cmonha-ui verify\" on it, which names the blocked ports"},
+	"run \"cmonha-ui verify\" on it, which reports the blocked ports"},
     [DEFECT_BROKEN_PATH] = {"a request path of its users is broken",
 	"see \"cmonha-ui status\" on it"},
     [DEFECT_NO_ROUTE] = {"it has no route to a user",

@@ -89,7 +89,7 @@ transitions_follow_file(struct transitions *transitions, const char *root)
 	read_changed_file(transitions, root);
 	if (!transitions->is_unreported || transitions->state == VRRP_UNKNOWN)
 		return false;
-	log_info("VRRP: the state is unknown, because %s does not name %s",
+	log_info("VRRP: the state is unknown, because %s does not refer to %s",
 	    KEEPALIVED_CONF, VRRP_FIFO);
 	transitions->state = VRRP_UNKNOWN;
 	transitions->since = 0;

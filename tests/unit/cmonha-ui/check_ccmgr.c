@@ -155,7 +155,7 @@ TEST(leaves_alone)
 	    {WITH_URL("192.0.2.9:9501"), "192.0.2.9:9501"},
 	    {WITH_URL("controller.example.com:9501"), "controller.example.com"},
 	    {"instances: [\n", "is not valid YAML"},
-	    {"pool_visible: true\n", "names no controller"},
+	    {"pool_visible: true\n", "lists no controller"},
 	};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {

@@ -132,7 +132,7 @@ def check_package_variables(request: dict[str, Any], manager: str) -> None:
             "the URL of the signed repository is required")
     require("key", request["key"] or not repository, "the file with the public key of the repository is required")
     require("package", not package or package.endswith(suffix), f"must be a {suffix} file for {manager}")
-    require("version", not (package and request["version"]), "must be empty if cmonha_ui_package names a file")
+    require("version", not (package and request["version"]), "must be empty if cmonha_ui_package is a file")
     require("version", re.fullmatch(r"(latest|\d+\.\d+\.\d[\w.+~-]*)?", spell(request["version"])),
             "must be a version such as 0.9.0, latest, or empty")
 
