@@ -27,11 +27,11 @@ print_overview(void)
 				    command->summary);
 	}
 	puts(
-	    "\n\"cmonha-ui help COMMAND\" describes the options of a command, "
-	    "\"cmonha-ui help\n"
-	    "config\" the settings of the cluster file, " CLUSTER_FILE ".\n"
+	    "\nIf something is wrong, begin with \"cmonha-ui status --cluster\".\n"
+	    "\"cmonha-ui help COMMAND\" describes the options of a command.\n"
+	    "\"cmonha-ui help config\" describes the settings of " CLUSTER_FILE ".\n"
 	    "See also cmonha-ui(8).\n\n"
-	    "A first setup, on one node, when all nodes have the package:\n"
+	    "A first setup: install the package on all nodes, then run this on one of them:\n"
 	    "    sudo cmonha-ui init --vip 10.0.0.200 --certificate self-signed \\\n"
 	    "        --node cc1=10.0.0.101 --node cc2=10.0.0.102 --node cc3=10.0.0.103\n"
 	    "    cmonha-ui apply --cluster\n"
