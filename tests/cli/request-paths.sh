@@ -76,7 +76,7 @@ traces cc1 >after
 is "probes count neither as users nor as refusals" diff before after
 for node in $NODES; do is "$node has no false alarm" reports "$node" "$WAYS == []"; done
 is "probes are no recent users" reports cc2 '[.haproxy.servers[].recent] | add == 0'
-for _ in 1 2 3; do exits 0 client curl -skf -m 20 https://10.0.0.102:81/node.txt; done
+for _ in 1 2 3; do exits 0 cc3 curl -skf -m 20 https://10.0.0.102:81/node.txt; done
 eventually "three requests are recent" reports cc2 '[.haproxy.servers[].recent] | add == 3'
 on cc1 cmonha-ui status
 says out "RPC address https://$VIP:"
