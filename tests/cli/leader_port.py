@@ -10,6 +10,7 @@ import json
 import os
 import pathlib
 import re
+import resource
 import signal
 import socket
 import ssl
@@ -85,6 +86,10 @@ def resign_unnoticed(*habits: str) -> None:
     """The word comes first: a check that saw a follower in between would make HAProxy cut a request off."""
     sim("habit", "follower-word=CmonControllerLeader", *habits)
     sim("fault", "none")
+
+
+def accepted_at_leader_port() -> int:
+    return subprocess.check_output(["ss", "-Htnp", "state", "established", "sport", ":10001"]).count(b"haproxy")
 
 
 def workers(master: str) -> set[str]:
@@ -435,6 +440,28 @@ class Abandoned(Case):
         for address, half_of_limit in ((RPC_ADDRESS, 125), (LEADER_PORT, 650)):
             kept = sum(self.is_kept(address, "/v2/clusters", self.READ) for _ in range(half_of_limit + 20))
             self.assertIn(kept, range(half_of_limit - 10, half_of_limit + 1))
+
+    def renews_at_full_port(self) -> None:
+        """A login with a cookie enters the frontend a second time, so it must not depend on a free connection there."""
+        resource.setrlimit(resource.RLIMIT_NOFILE, (2048, 2048))
+        sim("password", "renewer", "secret")
+        login = b'{"operation":"authenticateWithPassword","user_name":"renewer","password":"secret"}'
+        renewal = connect(LEADER_PORT)
+        renewal.sendall(b"POST /v2/auth HTTP/1.1\r\nHost: cmon\r\nCookie: cmon-sid=expired\r\n"
+                        b"Content-Length: %d\r\n\r\n" % len(login))
+        for _ in range(1350):
+            self.addCleanup(socket.create_connection(LEADER_PORT, PATIENCE).close)
+        wait_until("a full port", lambda: accepted_at_leader_port() >= 1200)
+        renewal.sendall(login)
+        self.assertEqual(receive(renewal)[0], 200)
+
+    def test_renewal_at_full_port(self) -> None:
+        self.renews_at_full_port()
+
+    def test_renewal_at_full_port_with_api_clients(self) -> None:
+        for _ in range(60):
+            self.assertTrue(self.is_kept(RPC_ADDRESS, "/v2/clusters", self.READ))
+        self.renews_at_full_port()
 
     def test_connections_to_the_controller(self) -> None:
         for number in range(130):
