@@ -56,7 +56,8 @@ def main() -> int:
         version = lab.newer_package()
         passed = sum(maintain(lab, person, node, version) for node in options.nodes)
     said = show(lab, NODES[0], "cmonha-ui", "verify")
-    assert "follow the leader: cc1, cc2, cc3" in said and "; certificate " in said and "certificates differ" not in said
+    assert "follow the leader: cc1, cc2, cc3" in said and "; certificate " in said
+    assert "another certificate" not in said
     return 0 if passed == len(NODES) else 1
 
 
