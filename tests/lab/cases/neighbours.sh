@@ -139,7 +139,9 @@ second_address() {
 	ip -n "$LAB_NS$node" address add "$(node_address "$node")/24" dev eth1
 	[ "$(node_exec "$node" curl -s -m 3 -o /dev/null -w '%{http_code}' "http://$(node_address "$(holder)"):9201/leader")" = 403 ] ||
 		wrong "the other address is not first, or is let in: this shows nothing"
-	probe_proxy "$node" until status=200 --limit $((15 * LAB_PATIENCE)) >/dev/null || wrong "its HAProxy sees no leader"
+	# The node would ask itself from the other address, which port 81 redirects.
+	from_network "$(holder)" "$LAB_DIR/probe" until status=200 --limit $((15 * LAB_PATIENCE)) --url "$(proxy_of "$node")/" >/dev/null ||
+		wrong "its HAProxy sees no leader"
 	ip -n "$LAB_NS$node" address del 10.0.0.99/24 dev eth1
 	ip -n "$LAB_NS$node" address replace "$(node_address "$node")/24" dev eth1
 	wait_until 15 node_exec "$node" cmonha-ui status || wrong "$(node_exec "$node" cmonha-ui status)"
