@@ -11,7 +11,7 @@
 #include "base/paths.h"
 #include "cluster/cluster.h"
 
-/* HAProxy demands a client certificate or the PROXY protocol. */
+/* HAProxy demands a client certificate or the PROXY protocol, or lacks TLS. */
 #define TEMPLATE_RESTRICTIONS_FILE RUNTIME_DIRECTORY "/haproxy.restricted"
 /*
  * HAProxy does not listen where ports 443 and 80 are redirected, so URLs need a port.
@@ -21,7 +21,8 @@
 #define REDIRECTS_81_FILE RUNTIME_DIRECTORY "/haproxy.redirects-81"
 
 /* Creates or removes these files below `root`, as the configuration `name` requires. */
-void template_restrictions_publish(const char *root, const char *name);
+void template_restrictions_publish(
+    const char *root, const char *name, const struct cluster *cluster);
 
 /* Returns whether this host can redirect ports 443 and 80 to its HAProxy. */
 bool template_restrictions_allow_default_ports(const char *root);
