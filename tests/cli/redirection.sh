@@ -123,6 +123,13 @@ says out 'a pause with the table'
 is "no pause comes before a repair" test "$(grep '^a pause' out | sort -u | wc -l)" = 1
 exits 0 cc1 rm /usr/sbin/sleep
 
+# Opening port 81 would cure nothing here, and would let blocked hosts in.
+label="only port 80 is broken"
+exits 0 cc2 nft 'add table inet t; add chain inet t o { type filter hook output priority -200; }; add rule inet t o tcp dport 80 reject'
+eventually "the remedy does not name the setting" reports cc2 \
+	'any(.problems[]; (.text | startswith("port 80 of the virtual IP is broken")) and (.remedy | contains("redirect_81") | not))'
+exits 0 cc2 nft delete table inet t
+
 label="the kernel refuses the table"
 refuse_in_nft cc2 maxseg
 exits 0 cc2 sh -c 'systemctl stop cmonha-ui-address && cmonha-ui apply --force'
