@@ -33,7 +33,8 @@
  *	problems  of cluster/finding.h
  *	notes     the same; may be absent
  *	has_defect  the proxy has a defect that a measurement may miss; may be absent
- *	has_seen_no_syn  for the next watcher (probes/syn_monitor.h); may be absent
+ *	is_unvisited  has_seen_no_syn of probes/syn_monitor.h, for the next watcher;
+ *	          may be absent
  *	pid       of the watcher; 0: there is no report
  *	pids      {unit: PID} of the running services with a PID file; may be absent
  *

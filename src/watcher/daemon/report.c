@@ -216,7 +216,10 @@ report_write(const struct watched *now, const char *root)
 	member_set_integer(all, "pid", getpid());
 	if (has_unmeasured_defect(&now->impairment, root))
 		member_set_bool(all, "has_defect", true);
-	/* A restarted watcher forgets a dismissal, and must not lend again. */
+	/*
+	 * A restarted watcher forgets which defects it ignores, and must not hand the
+	 * virtual IP over for them again.
+	 */
 	if (watched_is_active(now) && now->syn_monitor.has_seen_no_syn &&
 	    !now->impairment.ignored_defects)
 		member_set_bool(all, "is_unvisited", true);
