@@ -33,6 +33,8 @@ for node in $NODES; do
 	exits 0 "$node" systemctl start cmon
 	configure "$node" "$NODES" "ui.certificate=$CERTIFICATE"
 	exits 0 "$node" cmonha-ui apply
+	# The leader port's unit wants this socket, but the hosts follow no Wants=.
+	exits 0 "$node" systemctl start cmonha-ui-pinned.socket
 done
 exits 0 cc1 cmonha-ui version
 says out 0.17.0
