@@ -154,8 +154,9 @@ nothing_is_kept() {
 	done
 }
 
-# unit_logged NODE UNIT TEXT
-unit_logged() { "$LAB" logs "$1" -q -u "$2" | grep -qF -- "$3"; }
+# unit_logged NODE UNIT TEXT: searches by the name under which the unit logs. journald looks up a line's unit only when it reads
+# the line, so "journalctl -u" can miss the last lines of a process that has ended by then.
+unit_logged() { "$LAB" logs "$1" -q -t "${2%.service}" | grep -qF -- "$3"; }
 
 socket_serves() { node_exec "$1" systemctl is-active --quiet cmonha-ui-check.socket; }
 back_to_xinetd() { node_exec "$1" sh -c 'rm -f /var/lib/cmonha-ui/xinetd-stopped && cmonha-ui apply' >/dev/null; }

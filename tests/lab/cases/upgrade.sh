@@ -16,7 +16,7 @@ on_node() { node_exec "$UPGRADED" "$@"; }
 states() { on_node systemctl "$1" $UNITS || true; }
 is_stopped() { ! states is-active | grep -qx active || wrong "a service runs: $(states is-active | xargs)"; }
 no_flag() { on_node test ! -e /var/lib/cmonha-ui/setup-pending || wrong "the node still waits for its first apply"; }
-logged() { "$LAB" logs "$UPGRADED" -q -b -u cmonha-ui-setup.service -o cat | grep -F -- "$1"; }
+logged() { "$LAB" logs "$UPGRADED" -q -b -t cmonha-ui-setup -o cat | grep -F -- "$1"; }
 
 purged() { for node; do got "$node" purge cmonha-ui; done; }
 # The one node has the package of this version already. Its file is applied and served, also after a boot.
