@@ -94,16 +94,22 @@ stop_unwanted(const struct activation *activation)
 /*
  * A reload of xinetd leaves its cmonhachk running. That process exits when the
  * timestamp of its cluster file changes.
+ *
+ * xinetd may have started the process just before the reload, with the former
+ * arguments. If the timestamp changed before that process has read its files, the
+ * process would stay. So the timestamp changes only after a response.
  */
 static int
-reload_xinetd(const struct machine *machine, bool may_start)
+reload_xinetd(const struct machine *machine, int check_port, bool may_start)
 {
 	const char *path = BELOW(machine->root, CLUSTER_FILE_APPLIED);
-	int result = systemd_reload(SERVICE_XINETD, may_start);
 
-	if (result == 0 && utimensat(AT_FDCWD, path, NULL, AT_SYMLINK_NOFOLLOW) < 0)
+	if (systemd_reload(SERVICE_XINETD, may_start) < 0)
+		return -1;
+	readiness_check_is_alive(check_port, READINESS_MS);
+	if (utimensat(AT_FDCWD, path, NULL, AT_SYMLINK_NOFOLLOW) < 0)
 		log_warn("%s: cannot set its time", path);
-	return result;
+	return 0;
 }
 
 static int
@@ -124,8 +130,10 @@ start_or_reload(const struct activation *activation, enum service service)
 	 */
 	if (service_row(service)->activates && !activation->unit_changed[service])
 		return systemd_replace(service, may_start);
-	return service == SERVICE_XINETD ? reload_xinetd(machine, may_start)
-					 : systemd_reload(service, may_start);
+	if (service == SERVICE_XINETD)
+		return reload_xinetd(
+		    machine, activation->plan->cluster->check_port, may_start);
+	return systemd_reload(service, may_start);
 }
 
 static bool

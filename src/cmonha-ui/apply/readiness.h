@@ -74,4 +74,7 @@ void readiness_port_free(int port, int milliseconds);
 json_t *readiness_query_check(
     const struct address *address, int port, int milliseconds, const char **reason);
 
+/* Whether a check answers at this port of loopback within `milliseconds`. */
+bool readiness_check_is_alive(int port, int milliseconds);
+
 #endif

@@ -2,26 +2,14 @@
 
 #include <signal.h>
 
+#include "apply/readiness.h"
 #include "base/listener_program.h"
 #include "deploy/systemd.h"
-#include "http/transfer.h"
 #include "plan/applied.h"
 #include "plan/plan.h"
 
 #define ANSWER_MS    1000
 #define PROGRAMS_MAX 8
-
-/* A path that does not exist is answered at once, however slow the controller is. */
-static bool
-answers(int port)
-{
-	const struct endpoint check = {.address = address_loopback, .port = port};
-	struct http_body body = {.limit = FILE_LIMIT};
-	int result = http_get(&check, "/alive", ANSWER_MS, &body);
-
-	text_free(&body.text);
-	return result == 0;
-}
 
 /* "killall xinetd" looks like a stop, but only a stop by systemd reaches the guard. */
 static bool
@@ -44,7 +32,7 @@ check_restart_run(const struct machine *machine)
 	int port = applied->cluster.check_port;
 	size_t count;
 
-	if (!applied->self || answers(port))
+	if (!applied->self || readiness_check_is_alive(port, ANSWER_MS))
 		return false;
 	count = listener_programs(&address_any, port, programs, PROGRAMS_MAX);
 	FOR_EACH (program, programs, count) {

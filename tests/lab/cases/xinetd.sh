@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Somebody stops xinetd, which serves the check, or removes it and installs it again while clients ask.
+# Somebody stops xinetd, which serves the check, or removes it and installs it again while clients ask. An apply reloads it.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
@@ -32,6 +32,38 @@ stopped_during_a_long_run() {
 	! socket_serves "$node" || wrong "the guard has changed the node without the lock"
 	node_exec "$node" cmonha-ui apply || wrong "apply failed"
 	wait_until 5 check_says "$node" 503 || wrong "the remedy does not bring the check back"
+	serves "$node"
+}
+
+# An apply switches the files, the check exits because of that, and xinetd starts the next check before its reload, with the former
+# name. On a busy node that process reads its files only after the reload. The two scripts below force this order.
+renamed_while_the_check_starts() {
+	local node
+	node=$(other "$(leader)")
+	node_exec "$node" install -D /dev/stdin /usr/local/sbin/slow-check <<-'END'
+		#!/bin/sh
+		if [ -e /tmp/slow ] && [ ! -e /tmp/reloaded ]; then
+			touch /tmp/started
+			until [ -e /tmp/reloaded ]; do sleep 0.1; done
+			sleep 1
+		fi
+		exec /usr/sbin/cmonhachk "$@"
+	END
+	node_exec "$node" sh -ec 'cd /etc/cmonha-ui; mkdir -p templates
+		sed s,/usr/sbin/cmonhachk,/usr/local/sbin/slow-check, /usr/share/cmonha-ui/templates/xinetd >templates/xinetd
+		cmonha-ui apply' >/dev/null
+	node_exec "$node" install -D -m 0644 /dev/stdin /run/systemd/system/xinetd.service.d/late.conf <<-'END'
+		[Service]
+		ExecReload=
+		ExecReload=/bin/sh -c 'until [ -e /tmp/started ]; do sleep 0.1; done; pkill -HUP -ox xinetd; touch /tmp/reloaded'
+	END
+	node_exec "$node" sh -ec "systemctl daemon-reload; touch /tmp/slow
+		sed -i 's/^\[node $node\]/[node renamed]/' /etc/cmonha-ui/cluster.conf; cmonha-ui apply" >/dev/null || wrong "apply failed"
+	node_exec "$node" test -e /tmp/reloaded || wrong "xinetd was not reloaded"
+	status_has "$node" '.node == "renamed"' || wrong "the check has kept the former name"
+	"$LAB" copy "$LAB_RUN/cluster.conf" "$node:/etc/cmonha-ui/cluster.conf"
+	node_exec "$node" sh -ec 'rm -r /run/systemd/system/xinetd.service.d /etc/cmonha-ui/templates; systemctl daemon-reload
+		cmonha-ui apply; rm /usr/local/sbin/slow-check /tmp/slow /tmp/started /tmp/reloaded' >/dev/null
 	serves "$node"
 }
 
@@ -78,6 +110,7 @@ named_in_the_file() {
 
 t_run "xinetd is stopped while the lock is held for a moment: systemd's socket takes over" stopped_during_an_inspection
 t_run "the lock stays held: xinetd stops all the same, and the remedy in the journal works" stopped_during_a_long_run
+t_run "a node is renamed while xinetd starts a check with the former name: that check is replaced" renamed_while_the_check_starts
 t_run "xinetd is purged on the leader's node: systemd's socket takes over, every try meets the leader" removed_on_the_leader
 t_run "xinetd is installed again, then the package: every try meets the leader" installed_again
 t_run "server = xinetd, and it is purged: apt and status say what is missing" named_in_the_file
