@@ -48,6 +48,8 @@ copied_file() {
 	node_exec cc1 cat /etc/cmonha-ui/keepalived.conf | node_exec cc3 sh -c 'cat >/etc/cmonha-ui/keepalived.conf'
 	! node_exec cc3 systemctl reload cmonha-ui-keepalived.service 2>/dev/null || wrong "the reload was not refused"
 	has_own_files cc3 || wrong "keepalived has loaded the file of cc1"
+	# The refused reload has queued a refresh. This waits for it, because the next test overwrites the node's files.
+	node_exec cc3 systemctl start cmonha-ui-refresh.service
 	serves cc3
 }
 
