@@ -16,6 +16,11 @@ answers() {
 gets() { is "$2 gets status $1 from $3" answers "$@"; }
 # is_refused OPTION…: newer versions of HAProxy find some of these requests malformed, before any rule.
 is_refused() { answers 403 client $SITE/ --http1.1 "$@" || grep -q 'Your browser sent an invalid request' out; }
+# With HTTP/2, HAProxy 2.8 turns "OPTIONS *" into "OPTIONS /" before any rule, and the web UI has no such route.
+passes_options() {
+	set -- client $SITE/ --http2 --request-target '*' -X OPTIONS
+	answers 200 "$@" || answers 404 "$@"
+}
 # set_up [SECTION.KEY=VALUE…]
 set_up() {
 	configure cc1 cc1 cluster.advert_interval=50ms ui.forward=81:443 ui.follow=yes "$@"
@@ -41,7 +46,8 @@ for target in https:/proxy/auth/register x:/proxy/auth/register proxy/auth/regis
 done
 is "such a target is refused for OPTIONS too" is_refused --request-target https:/server-status -X OPTIONS
 for target in 10.0.0.101:81 /; do is "CONNECT $target is refused" is_refused --request-target $target -X CONNECT; done
-for version in --http1.1 --http2; do gets 200 client $SITE/ $version --request-target '*' -X OPTIONS; done
+gets 200 client $SITE/ --http1.1 --request-target '*' -X OPTIONS
+is "OPTIONS * reaches the web UI over HTTP/2 too" passes_options
 label="a visitor behind a proxy on a node claims to be a measurement"
 gets 403 cc1 $SITE/proxy/auth/register -d "$VISITOR" -H 'X-Cmonha-Witness: 1'
 label="the administrator does as the answer says"
