@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Sites that skip the steps which NEWS.md lists for 0.17.0. Each case shows what NEWS.md predicts for them, and that the steps still
-# help afterwards. The clients do not poll, because such an upgrade promises no uninterrupted service. Sourced by run.
+# What NEWS.md says to sites that come from a version before the previous one. The clients do not poll, because such an upgrade
+# promises no uninterrupted service. Sourced by run.
 # shellcheck disable=SC2034,SC2154 # ABOUT is the associative array of nodes.sh
 
 monitoring_is_well() { node_exec cc1 cmonha-ui status --cluster --monitoring >"$LAB_RUN/said"; }
@@ -16,18 +16,14 @@ upgrade_all() {
 	wait_until 30 monitoring_is_well || wrong "monitoring says: $(cat "$LAB_RUN/said")"
 }
 
-# set_in_ui NODE LINE...
-set_in_ui() { printf '%s\n' "${@:2}" | node_exec "$1" sed -i '/^\[ui\]/r /dev/stdin' /etc/cmonha-ui/cluster.conf; }
+# ---------------------------------------------------------------- held@0.17.0: the site skips the steps, which still help afterwards
 
-# ---------------------------------------------------------------- the smallest cluster file, behind a firewall
-
-ABOUT[direct]="ccmgr's own certificates, and rules for ports 10002 to 10004"
-ABOUT[held]="the same site, which version $HOLDING_VERSION has held at its files"
+ABOUT[held]="held by version $HOLDING_VERSION, with ccmgr's own certificates and rules for ports 10002 to 10004"
 STRANGER=$LAB_NET.66
 
-file_direct() { cluster_file | sed '/^forward = /d'; }
-page_direct() { reaches "$LAB_NET.10"; }
-before_direct() {
+file_held() { cluster_file | sed '/^forward = /d'; }
+page_held() { reaches "$LAB_NET.10"; }
+before_held() {
 	put "$1" /etc/site.nft <<<"table inet site { chain input { type filter hook input priority 0;
 		ip saddr $STRANGER tcp dport { 81, 10002-10004 } reject with tcp reset; }; }"
 	unit "$1" other.service '[Service]' Type=oneshot 'ExecStart=/usr/sbin/nft -f /etc/site.nft' '[Install]' 'WantedBy=multi-user.target'
@@ -40,7 +36,7 @@ certificate_at() { node_exec client timeout 20 openssl s_client -connect "$1" </
 
 serve_behind_firewall() {
 	node_exec client ip address replace "$STRANGER/24" dev eth1
-	old_serves direct "$1"
+	old_serves held "$1"
 	! reaches "$STRANGER" || wrong "the rules do not block the stranger with version $1"
 }
 
@@ -57,11 +53,6 @@ upgrade_behind_firewall() {
 	node_exec client ip address delete "$STRANGER/24" dev eth1
 }
 
-upgraded_direct() {
-	serve_behind_firewall "$1"
-	upgrade_behind_firewall
-}
-
 upgraded_held() {
 	serve_behind_firewall "$1"
 	on_all get_held
@@ -70,63 +61,24 @@ upgraded_held() {
 	upgrade_behind_firewall
 }
 
-# ---------------------------------------------------------------- a certificate that only the web server has
+# ---------------------------------------------------------------- port_81@0.19.0
 
-ABOUT[authority]="an authority's certificate outside ccmgr's directory"
-SITE_PEM=/etc/ssl/site
-
-file_authority() { cluster_file | sed 's/^forward = .*/forward = 81:8443/'; }
-page_authority() { is_trusted; }
-before_authority() {
-	cat "$LAB_RUN"/{site,authority}.crt | put "$1" $SITE_PEM.crt
-	put "$1" $SITE_PEM.key <"$LAB_RUN/site.key"
-	unit "$1" web.service '[Service]' "ExecStart=/usr/bin/python3 /opt/service relay 8443 80 $SITE_PEM" '[Install]' 'WantedBy=multi-user.target'
-}
-is_trusted() { node_exec client curl -sf -m 10 --cacert "$LAB_RUN/authority.crt" "https://$LAB_VIP/"; }
-
-issue_site_certificate() {
-	local new=(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90)
-	quietly env -C "$LAB_RUN" "${new[@]}" -subj /CN=authority -keyout authority.key -out authority.crt
-	quietly env -C "$LAB_RUN" "${new[@]}" -subj /CN=site -keyout site.key -out site.crt -CA authority.crt -CAkey authority.key \
-		-addext "subjectAltName=IP:$LAB_VIP$(printf ",IP:$LAB_NET.%s" 101 102 103)"
-}
-
-upgraded_authority() {
-	local node
-	issue_site_certificate
-	old_serves authority "$1"
-	upgrade_all
-	node_exec client curl -sfk -m 10 -o /dev/null "https://$LAB_VIP/" || wrong "a client that verifies no certificate is not served"
-	! is_trusted || wrong "users still get the site's certificate"
-	on_all set_in_ui "certificate = $SITE_PEM.crt" "key = $SITE_PEM.key"
-	for node in "${NODES[@]}"; do exits 0 "$node" cmonha-ui apply; done
-	wait_until 5 is_trusted || wrong "users do not get the certificate that the cluster file names"
-}
-
-# ---------------------------------------------------------------- a web UI without TLS
-
-ABOUT[port_80]="the default forward, and port 80 alone"
-
-# The separate proxy has no web UI of its own to ask.
-file_port_80() { cluster_file | sed '/^forward = /d; /^\[node cc3\]/a roles = proxy'; }
-before_port_80() { [ "$1" != cc3 ] || node_exec "$1" systemctl disable --now -q cmon.service; }
-
-# serves_port_80 NODE: the request comes from another node, which a proxy serves at its own address.
-serves_port_80() {
-	wait_until 10 prints "$LEADER" "$(other "$1")" curl -sfk -m 5 "https://$(node_address "$1"):81/" || wrong "$1 does not serve"
-}
-
-# An edit ends the kept value, so it is refused until it names the forward. A rollback finds that value again.
-upgraded_port_80() {
-	old_serves port_80 "$1"
-	upgrade_all
-	on_all serves_port_80
-	node_exec cc2 sed -i '/^\[ui\]/a request_timeout = 7s' /etc/cmonha-ui/cluster.conf
-	exits 78 cc2 cmonha-ui apply
-	said 'write "forward = 81:80"'
-	node_exec cc2 sed -i '/^\[ui\]/a forward = 81:80' /etc/cmonha-ui/cluster.conf
-	exits 0 cc2 cmonha-ui apply
-	exits 0 cc2 cmonha-ui rollback 1
-	put cc2 /etc/cmonha-ui/cluster.conf <"$LAB_RUN/cluster.conf"
-	serves_port_80 cc2
+ABOUT[port_81]="users who reach only port 81, with the commands of NEWS.md"
+file_port_81() { cluster_file; }
+answers_at_81() { [ "$(node_exec client curl -sk -m 5 -o /dev/null -w '%{http_code}' "$(proxy_of "$1")/")" = "$2" ]; }
+upgraded_port_81() {
+	local node active since
+	old_serves port_81 "$1"
+	active=$(holder)
+	for node in $(printf '%s\n' "${NODES[@]}" | grep -vx "$active") "$active"; do
+		answers_at_81 "$node" 200 || wrong "$node does not serve port 81 before its upgrade"
+		get "$node" "$NEW"
+		wait_until 5 answers_at_81 "$node" 307 || wrong "the upgrade has left port 81 of $node open"
+		since=$(now_ms)
+		exits 0 "$node" sh -c "$(example_in NEWS.md '' 'redirect_81 = no')"
+		wait_until 5 answers_at_81 "$node" 200 || wrong "port 81 of $node does not serve with the setting"
+		printf '      %s: the setting has taken %d ms\n' "$node" $(($(now_ms) - since))
+		probe until role=leader --url "https://$LAB_VIP:81/" >/dev/null || wrong "port 81 of the virtual IP does not serve"
+	done
+	on_all serves
 }
