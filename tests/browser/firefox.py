@@ -1,4 +1,4 @@
-"""A user of Firefox during failovers. tests/cli/firefox.sh runs this in the client's network of tests/hosts."""
+"""A user of Firefox during failovers. tests/hosts/cases/firefox.sh runs this in the client's network of tests/hosts."""
 
 import contextlib
 import json

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2034 # the variables are those of tests/cli/one and of the tests
-# What the files in tests/cli with "Needs: hosts" have in common, besides the functions of tests/cli/one.
+# What the files in cases/ have in common, besides the functions of tests/cli/one.
 
 VIP=10.0.0.200
 CONF=/etc/cmonha-ui/cluster.conf

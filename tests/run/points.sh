@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154 # tests/cli/one sets repository and scratch
-# The assertions of the tests in tests/cli. Each takes a CLAIM, a sentence that is true when the test passes. It becomes the name of
-# the point, followed by $label: the command or the situation that the claim is about.
+# The assertions of the tests in tests/cli and tests/hosts/cases. Each takes a CLAIM, a sentence that is true when the test passes. It
+# becomes the name of the point, followed by $label: the command or the situation that the claim is about.
 #
 # They write to a file by its name, because a test may assert something while it collects its own standard output.
 

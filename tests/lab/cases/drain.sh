@@ -174,7 +174,7 @@ resets_reused_port() {
 	begin_with ''
 }
 
-# cli/own-connections has the details, but starts the inspection by hand.
+# hosts/own-connections has the details, but starts the inspection by hand.
 ends_own_connection() {
 	local from program
 	can_drop_sockets || cannot "this kernel cannot delete a connection"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Users stay logged in when the virtual IP moves and, with shared_login, when their node fails. See web-ui.sh.
-# tests/cli/login.sh has what needs neither systemd nor a firewall.
+# tests/hosts/cases/login.sh has what needs neither systemd nor a firewall.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Clients that wait for a reply are told when the active node is rebooted or its proxy is stopped, and repeat no job. Unlike
-# cli/last-answers.sh, this has systemd's own jobs and the units' sandboxes.
+# hosts/cases/last-answers.sh, this has systemd's own jobs and the units' sandboxes.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 

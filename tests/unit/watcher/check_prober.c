@@ -1,6 +1,6 @@
 /*
  * When a request path counts as broken. The test plays HAProxy at the port of one
- * forward, and advances the seconds itself. tests/cli/request-paths.sh uses the real
+ * forward, and advances the seconds itself. tests/hosts/cases/request-paths.sh uses the real
  * HAProxy.
  */
 #include "probes/prober.h"
