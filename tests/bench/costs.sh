@@ -36,13 +36,13 @@ case_requests() {
 	local ways=(keep close) node
 	settle_together
 	report "$PHASE: requests at rest for 30 s, with connections=${ways[$2 - 1]}"
-	for node in "${NODES[@]}"; do sim "$node" habit "connections=${ways[$2 - 1]}" >/dev/null; done
+	for node in "${NODES[@]}"; do node_sim "$node" habit "connections=${ways[$2 - 1]}" >/dev/null; done
 	sleep 5
-	for node in "${NODES[@]}"; do sim "$node" reset-counters >/dev/null; done
+	for node in "${NODES[@]}"; do node_sim "$node" reset-counters >/dev/null; done
 	sleep 30
-	for node in "${NODES[@]}"; do sim "$node" status; done | jq -sc '{way: .[0].habits.connections, controllers: map({role,
+	for node in "${NODES[@]}"; do node_sim "$node" status; done | jq -sc '{way: .[0].habits.connections, controllers: map({role,
 		seconds: ((.monotonic_ms - .counters.since_ms) / 1000)} + (.counters | {requests, connections}))}' >>"$OUT/$PHASE.$1.jsonl"
-	for node in "${NODES[@]}"; do sim "$node" habit reset >/dev/null; done
+	for node in "${NODES[@]}"; do node_sim "$node" habit reset >/dev/null; done
 }
 
 # The same users work in every setup. They have ten addresses, because by default one address may have only 250 connections.

@@ -201,7 +201,7 @@ elected_at() {
 		tail -n 1 | grep .
 }
 
-sim()   { node_exec "$1" /opt/cmon-sim/cmon-simctl "${@:2}"; }
+node_sim() { node_exec "$1" /opt/cmon-sim/cmon-simctl "${@:2}"; }
 probe() { node_exec client "$LAB_DIR/probe" "$@"; }
 
 # from_network NODE COMMAND...: runs this machine's command in the network of a node, or of the client. Port 81 serves only the
@@ -260,7 +260,7 @@ lab_guard() {
 T_NAME='' T_SINCE=''
 
 t_case() {
-	[ -z "$T_NAME" ] || fail "ended without a verdict"
+	[ -z "$T_NAME" ] || t_fail "ended without a verdict"
 	T_NAME=$*
 	T_SINCE=${EPOCHREALTIME/[.,]*/}
 	now_us
@@ -275,16 +275,16 @@ t_verdict() {
 }
 
 # shellcheck disable=SC2120 # what they take is optional
-pass() { t_verdict tap_ok "$*"; }
-skip() { tap_skip "$T_NAME" "$*"; T_NAME=''; }
-fail() {
+t_pass() { t_verdict tap_ok "$*"; }
+t_skip() { tap_skip "$T_NAME" "$*"; T_NAME=''; }
+t_fail() {
 	t_verdict tap_fail "$*"
 	[ -z "${T_SEQUENCE:-}" ] || : >"$LAB_RUN/failed"
 	t_logs
 }
 
 # A case that is over before it began: skip_case NAME WHY.
-skip_case() { t_case "$1"; skip "$2"; }
+skip_case() { t_case "$1"; t_skip "$2"; }
 
 # What the nodes logged since the case began: ours, what we drive, the simulator.
 t_logs() {
@@ -311,7 +311,7 @@ t_run() {
 	shift
 	t_case "$name"
 	if [ -n "${T_SEQUENCE:-}" ] && [ -e "$LAB_RUN/failed" ]; then
-		skip "an earlier test of this file has failed"
+		t_skip "an earlier test of this file has failed"
 		return
 	fi
 	T_REASON=$(mktemp)
@@ -324,11 +324,11 @@ t_run() {
 	status=$?
 	set -e
 	if [ "$status" != 0 ]; then
-		fail "$1 ended with status $status"
+		t_fail "$1 ended with status $status"
 	elif [ -s "$T_REASON" ]; then
-		skip "$(<"$T_REASON")"
+		t_skip "$(<"$T_REASON")"
 	else
-		pass
+		t_pass
 	fi
 	rm -f "$T_REASON"
 }
@@ -339,6 +339,6 @@ wrong() { printf '      wrong: %s\n' "$*"; exit 1; }
 cannot() { printf '%s\n' "$*" >"$T_REASON"; exit 0; }
 
 t_end() {
-	[ -z "$T_NAME" ] || fail "ended without a verdict"
+	[ -z "$T_NAME" ] || t_fail "ended without a verdict"
 	tap_end
 }

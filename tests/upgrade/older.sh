@@ -75,7 +75,7 @@ upgraded_port_81() {
 		get "$node" "$NEW"
 		wait_until 5 answers_at_81 "$node" 307 || wrong "the upgrade has left port 81 of $node open"
 		since=$(now_ms)
-		exits 0 "$node" sh -c "$(example_in NEWS.md '' 'redirect_81 = no')"
+		node_exits 0 "$node" sh -c "$(example_in NEWS.md '' 'redirect_81 = no')"
 		wait_until 5 answers_at_81 "$node" 200 || wrong "port 81 of $node does not serve with the setting"
 		printf '      %s: the setting has taken %d ms\n' "$node" $(($(now_ms) - since))
 		probe until role=leader --url "https://$LAB_VIP:81/" >/dev/null || wrong "port 81 of the virtual IP does not serve"

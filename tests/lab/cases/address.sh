@@ -15,7 +15,7 @@ has_added_rules() { [ "$(has_rules "$1" | grep -c 'fib daddr')" = 1 ]; }
 restart_controller() {
 	node_exec "$1" sed -i "/^ExecStart=/$2" /etc/systemd/system/cmon.service
 	node_exec "$1" sh -ec 'systemctl daemon-reload; systemctl restart cmon.service'
-	wait_until 10 sim "$1" status
+	wait_until 10 node_sim "$1" status
 }
 
 # The default forward needs a web UI with TLS.

@@ -408,11 +408,11 @@ services_file_is_locked() {
 # ClusterControl 2.x sends browsers from port 80 to a node's own 443: told before anything is changed.
 ui_that_redirects() {
 	local before status=0
-	sim cc1 ui redirect >/dev/null
+	node_sim cc1 ui redirect >/dev/null
 	before=$(generated cc1)
 	node_exec cc1 cmonha-ui check --live 2>"$LAB_RUN/apply.err" || status=$?
 	node_exec cc1 cmonha-ui apply 2>>"$LAB_RUN/apply.err" && status=0
-	sim cc1 ui up >/dev/null
+	node_sim cc1 ui up >/dev/null
 	[ "$status" = 78 ] || wrong "exit status $status"
 	[ "$(grep -c 'forward = 81:443' "$LAB_RUN/apply.err")" = 2 ] || wrong "$(cat "$LAB_RUN/apply.err")"
 	diff <(printf '%s\n' "$before") <(generated cc1) || wrong "something changed"

@@ -59,9 +59,9 @@ cloned_disk() {
 	node_exec cc1 tar -C / -c etc/cmonha-ui var/lib/cmonha-ui | node_exec cc3 tar -C / -x
 	! node_exec cc3 systemctl start cmonha-ui-haproxy.service 2>/dev/null || wrong "HAProxy was started"
 	# The message comes from the hook and not from the journal, whose rate limit the cases before have used up.
-	exits 75 cc3 cmonha-ui hook haproxy-starting
+	node_exits 75 cc3 cmonha-ui hook haproxy-starting
 	said 'made for node cc1, but this host has the address of node cc3'
-	exits 1 cc3 cmonha-ui status
+	node_exits 1 cc3 cmonha-ui status
 	said 'cmonha-ui apply'
 	# An apply that fails goes back to the peer's files, and must not start them either.
 	node_exec cc3 systemctl mask -q --runtime cmonha-ui-keepalived.service
@@ -86,9 +86,9 @@ leader_port_is_taken() {
 	node_exec cc2 systemd-run -q --unit squatter --uid nobody python3 -m http.server --bind 127.0.0.1 10005
 	wait_until 3 prints 10005 cc2 ss -Hltn || wrong "nothing listens"
 	node_exec cc2 sed -i '/^follow/a leader_port = 10005' /etc/cmonha-ui/cluster.conf
-	exits 78 cc2 cmonha-ui apply
+	node_exits 78 cc2 cmonha-ui apply
 	said 'leader_port: port 10005 is in use by python3'
-	exits 69 cc2 cmonha-ui apply --force
+	node_exits 69 cc2 cmonha-ui apply --force
 	node_exec cc2 systemctl stop squatter
 	"$LAB" copy "$LAB_RUN/cluster.conf" cc2:/etc/cmonha-ui/cluster.conf
 	node_exec cc2 cmonha-ui apply >/dev/null

@@ -30,7 +30,7 @@ forgotten_node() {
 }
 left_behind() {
 	edit_on "$(without cc1)" cc3
-	reports cc3 unlisted-holder "$(node_address cc1) ("
+	await_finding cc3 unlisted-holder "$(node_address cc1) ("
 	edit_on "$(without cc1)" cc2
 	sleep 4
 	held_by cc1 || wrong "the VIP is on: $(vip_holders | xargs)"

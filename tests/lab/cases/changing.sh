@@ -61,8 +61,8 @@ watched() {
 }
 lost() { grep -cv status=200 "$LAB_RUN/history" || true; }
 
-# reports NODE KIND TEXT: the /status of NODE has a finding of this kind that contains TEXT.
-reports() { wait_until 5 has_finding "$@" || wrong "$1 does not report $2, $3: $(node_exec "$1" cmonha-ui status)"; }
+# await_finding NODE KIND TEXT: the /status of NODE has a finding of this kind that contains TEXT.
+await_finding() { wait_until 5 has_finding "$@" || wrong "$1 does not report $2, $3: $(node_exec "$1" cmonha-ui status)"; }
 has_finding() {
 	node_exec "$1" curl -s -m 3 http://127.0.0.1:9201/status | /usr/bin/python3 -I -c 'import json, sys
 sys.exit(not any(p["kind"] == sys.argv[1] and sys.argv[2] in p["text"] for p in json.load(sys.stdin)["problems"]))' "$2" "$3"

@@ -7,15 +7,15 @@
 cmon_hangs() {
 	local got='' node
 	node=$(leader)
-	sim "$node" fault hang >/dev/null
+	node_sim "$node" fault hang >/dev/null
 	wait_until 13 reason_is "$node" time-out || got=$(check_reason "$node")
 	if [ -n "$got" ]; then
-		sim "$node" fault none >/dev/null
+		node_sim "$node" fault none >/dev/null
 		wrong "the reason is $got, not time-out"
 	fi
 	check_says "$node" 503 || wrong "it answers $(check_answer "$node")"
 	probe until status=503 --limit 15 >/dev/null || wrong "the VIP shows no \"no leader\" page"
-	sim "$node" fault none >/dev/null
+	node_sim "$node" fault none >/dev/null
 	page "$node" || wrong "the leader's page does not come back"
 }
 

@@ -25,7 +25,7 @@ cast() {
 }
 
 # to_all STATUS [OPTION...]
-to_all() { exits "$1" "$SOURCE" cmonha-ui apply --cluster "${@:2}"; }
+to_all() { node_exits "$1" "$SOURCE" cmonha-ui apply --cluster "${@:2}"; }
 never_said() { ! grep -qF -- "$1" "$LAB_RUN/said" || wrong "\"$1\" is in: $(cat "$LAB_RUN/said")"; }
 
 # set_key NODE KEY VALUE: sets the key in section [ui] of its cluster file.

@@ -12,7 +12,7 @@ first_run_is_undone() {
 		node_exec "$node" sh -ec "cmonha-ui remove >/dev/null 2>&1; rm -f $CONF /etc/cmonha-ui/stats.passwords"
 	done
 	SOURCE=cc1
-	exits 0 cc1 cmonha-ui init --vip "$LAB_VIP/24" --node cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103 --forward 81:80 --set ui.follow=no
+	node_exits 0 cc1 cmonha-ui init --vip "$LAB_VIP/24" --node cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103 --forward 81:80 --set ui.follow=no
 	said 'apply --cluster'
 	note_states
 	at cc3 apply exit
@@ -103,7 +103,7 @@ two_operators() {
 	cast
 	edit
 	run_until_last_node
-	exits 75 "$ACTIVE" cmonha-ui apply --cluster
+	node_exits 75 "$ACTIVE" cmonha-ui apply --cluster
 	said "is running, by root on $SOURCE since" 'no node was changed'
 	node_exec "$ACTIVE" rm /run/held
 	ended 0
@@ -225,7 +225,7 @@ host_keys_are_checked() {
 	trap 'known_hosts_by ""; node_exec "$SOURCE" rm /root/.ssh/config' EXIT
 	node_exec "$SOURCE" sh -c 'echo StrictHostKeyChecking no >/root/.ssh/config'
 	known_hosts_by "/^$OTHER,/d; /^$ACTIVE,/d; s/^$SOURCE,[^ ]*/$ACTIVE,$(node_address "$ACTIVE")/"
-	exits 69 "$SOURCE" setsid -w cmonha-ui apply --cluster
+	node_exits 69 "$SOURCE" setsid -w cmonha-ui apply --cluster
 	said "^$OTHER: its host key is not known" "^$ACTIVE: its host key is not the one"
 	[ "$(node_exec "$SOURCE" grep -c . /root/.ssh/known_hosts)" = 1 ] || wrong "a key was accepted"
 }
@@ -263,10 +263,10 @@ operator_with_sudo() {
 	done
 	node_exec "$SOURCE" sed -i "s/^$ACTIVE,[^ ]*/alias/" /home/alice/.ssh/known_hosts
 	printf 'Host %s\nHostName %s\nHostKeyAlias alias\n' "$ACTIVE" "$(node_address "$ACTIVE")" | node_exec "$SOURCE" sh -c 'cat >/home/alice/.ssh/config'
-	exits 69 "$SOURCE" setsid -w runuser -u alice -- cmonha-ui apply --cluster
+	node_exits 69 "$SOURCE" setsid -w runuser -u alice -- cmonha-ui apply --cluster
 	said "^$OTHER: cannot become root .*password is required" "add --skip $OTHER\$"
 	node_exec "$OTHER" sh -c 'cat >/etc/sudoers.d/alice' <<<"$rule"
-	exits 0 "$SOURCE" runuser -u alice -- cmonha-ui apply --cluster
+	node_exits 0 "$SOURCE" runuser -u alice -- cmonha-ui apply --cluster
 	all_have "$KEY"
 	prints "alice on $SOURCE" "$ACTIVE" cmonha-ui history || wrong "the history does not name the operator"
 }
@@ -276,10 +276,10 @@ refused_by_sudo() {
 	cast
 	node_exec "$OTHER" sh -c "echo 'Defaults $1' >/etc/sudoers.d/strict"
 	trap 'node_exec "$OTHER" rm /etc/sudoers.d/strict' EXIT
-	exits 69 "$SOURCE" runuser -u alice -- cmonha-ui apply --cluster --dry-run
+	node_exits 69 "$SOURCE" runuser -u alice -- cmonha-ui apply --cluster --dry-run
 	said "^$OTHER: $2"
 	grep -m 1 -oE '(Cmnd_Alias |Defaults!)[^"]*' "$LAB_RUN/said" | node_exec "$OTHER" sh -c 'cat >>/etc/sudoers.d/strict'
-	exits 0 "$SOURCE" runuser -u alice -- cmonha-ui apply --cluster --dry-run
+	node_exits 0 "$SOURCE" runuser -u alice -- cmonha-ui apply --cluster --dry-run
 }
 
 t_run "the nodes have ssh" prepare_ssh

@@ -36,7 +36,7 @@ check_unit() {
 leader() {
 	local node
 	for node in "${NODES[@]}"; do
-		if node_on "$node" && sim "$node" status | grep -q '"role": "leader"'; then echo "$node"; fi
+		if node_on "$node" && node_sim "$node" status | grep -q '"role": "leader"'; then echo "$node"; fi
 	done
 }
 
@@ -64,7 +64,7 @@ status_has() { node_exec "$1" curl -s -m 30 http://127.0.0.1:9201/status | jq -e
 
 # A node that just booted may not get its votes at the first try.
 make_leader() { wait_until 10 leads_now "$1"; }
-leads_now() { is_leader "$1" || { sim "$1" lead >/dev/null 2>&1 && is_leader "$1"; }; }
+leads_now() { is_leader "$1" || { node_sim "$1" lead >/dev/null 2>&1 && is_leader "$1"; }; }
 is_leader() { [ "$(leader)" = "$1" ]; }
 
 # serves NODE [SECONDS]: its status reports no problem, within the limit (no measure, just patience).
@@ -118,7 +118,7 @@ apply_at_once() { on_all apply_in_passing "$1"; }
 binds() {
 	node_exec "$1" sed -i "s/^RPC_BIND_ADDRESSES=.*/RPC_BIND_ADDRESSES=$2/" /etc/default/cmon
 	node_exec "$1" systemctl restart cmon.service
-	sim "$1" fault "$3" >/dev/null
+	node_sim "$1" fault "$3" >/dev/null
 }
 
 unit_pids() {
@@ -179,8 +179,8 @@ without_lost_packet() {
 	[ "$TRIES" -gt 0 ] && [ "$LOST" = 0 ]
 }
 
-# exits STATUS NODE COMMAND...: and `said PATTERN...` looks into what it has printed.
-exits() {
+# node_exits STATUS NODE COMMAND...: and `said PATTERN...` looks into what it has printed.
+node_exits() {
 	local status=0
 	node_exec "${@:2}" >"$LAB_RUN/said" 2>&1 || status=$?
 	[ "$status" = "$1" ] || wrong "${*:2}: exit status $status, not $1: $(cat "$LAB_RUN/said")"
@@ -214,7 +214,7 @@ name_in_firewall() {
 }
 # has_kept_names NODE: after a removal these names are still defined. The node then loses them and the rules.
 has_kept_names() {
-	exits 0 "$1" sh -ec 'nft --check -f /etc/nftables.site; cd /etc/firewalld
+	node_exits 0 "$1" sh -ec 'nft --check -f /etc/nftables.site; cd /etc/firewalld
 		rm services/cmonha-ui-admins.xml zones/site.xml /etc/nftables.site; sed -i /^cmonhachk/d /etc/services
 		rmdir --ignore-fail-on-non-empty services zones /etc/firewalld'
 }

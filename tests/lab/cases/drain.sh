@@ -13,7 +13,7 @@ gives_it_away() {
 	nsenter --net="/run/netns/${LAB_NS}client" -- curl -sk -m 60 "https://$LAB_VIP/stream" >/dev/null &
 	session=$!
 	wait_until 5 prints 'sessions\{.*"cc1"} [1-9]' cc1 curl -s http://127.0.0.1:9201/metrics
-	without_lost_packet exits 0 cc1 env SUDO_USER=alice cmonha-ui drain --for 2h --reason 'new <kernel>'
+	without_lost_packet node_exits 0 cc1 env SUDO_USER=alice cmonha-ui drain --for 2h --reason 'new <kernel>'
 	kill "$session" 2>/dev/null || true
 	said '^cc1 is drained by alice until .* UTC: new <kernel>$' '^the virtual IP is on cc[23]$' '(connections?|last minute): these users will have to log in again' \
 		'the controller of cc1 leads.* 5 to 7.5 s'
@@ -22,15 +22,15 @@ gives_it_away() {
 }
 
 is_seen() {
-	exits 0 cc1 cmonha-ui status
+	node_exits 0 cc1 cmonha-ui status
 	said '^  drained     by alice until .*: new <kernel>$'
-	exits 0 cc2 cmonha-ui status --cluster
+	node_exits 0 cc2 cmonha-ui status --cluster
 	said '^drained: cc1 by alice until'
-	exits 0 cc2 cmonha-ui status --cluster --monitoring
+	node_exits 0 cc2 cmonha-ui status --cluster --monitoring
 	wait_until 3 prints 'cc1 is</dt><dd>drained<small>by alice until .*new &lt;kernel&gt;' cc2 curl -s http://127.0.0.1:9201/overview
-	exits 0 cc1 curl -s http://127.0.0.1:9201/metrics
+	node_exits 0 cc1 curl -s http://127.0.0.1:9201/metrics
 	said '^cmonha_drained 1' '^cmonha_drain_info\{author="alice",reason="new <kernel>"} 1' '^cmonha_drain_end_timestamp_seconds [0-9]{10}\.'
-	exits 0 cc1 curl -s http://127.0.0.1:9201/status
+	node_exits 0 cc1 curl -s http://127.0.0.1:9201/status
 	"$LAB_DIR/../validate" "$LAB_DIR/../../conf/status.schema.json" "$LAB_RUN/said"
 }
 
@@ -38,30 +38,30 @@ is_seen() {
 outlasts() {
 	make_leader cc2
 	edit_on "$(with 'preempt = yes')" cc1
-	exits 0 cc1 env DEBIAN_FRONTEND=noninteractive apt-get -y -q install --reinstall cmonha-ui
+	node_exits 0 cc1 env DEBIAN_FRONTEND=noninteractive apt-get -y -q install --reinstall cmonha-ui
 	"$LAB" shutdown cc1 >/dev/null
 	"$LAB" boot cc1
 	serves cc1
 	! within 4 held_by cc1 || wrong "it has taken the address back"
-	exits 0 cc1 cmonha-ui undrain
+	node_exits 0 cc1 cmonha-ui undrain
 	wait_until 5 held_by cc1 || wrong "it stays out after undrain"
 	edit_on '' cc1
 }
 
 spares_the_last() {
 	all_stand_by
-	exits 0 cc2 cmonha-ui drain
+	node_exits 0 cc2 cmonha-ui drain
 	node_exec cc3 systemctl stop cmonha-ui-keepalived
 	has_state cc3 stopped
-	exits 69 cc1 cmonha-ui drain
+	node_exits 69 cc1 cmonha-ui drain
 	said 'no other proxy is healthy.*--force'
 	held_by cc1
-	exits 0 cc1 cmonha-ui drain --force
+	node_exits 0 cc1 cmonha-ui drain --force
 	held_by ''
-	exits 0 cc1 cmonha-ui drain --force --for 2s
+	node_exits 0 cc1 cmonha-ui drain --force --for 2s
 	wait_until 8 held_by cc1 || wrong "the drain does not end by itself"
 	node_exec cc3 systemctl start cmonha-ui-keepalived
-	exits 0 cc2 sh -ec 'cmonha-ui remove; test ! -e /var/lib/cmonha-ui/drain; cmonha-ui apply'
+	node_exits 0 cc2 sh -ec 'cmonha-ui remove; test ! -e /var/lib/cmonha-ui/drain; cmonha-ui apply'
 }
 
 # moves COMMAND...: runs the command on the active node, which must give up the virtual IP without losing a packet.
@@ -147,17 +147,17 @@ returns_soon() {
 	exec {steps}<&"${COPROC[0]}" {go}>&"${COPROC[1]}"
 	client_is closed
 	wait_until 3 prints ":$2" cc1 ss -Htn state time-wait || wrong "cc1 does not keep the connection"
-	exits 0 cc1 cmonha-ui drain --force
-	exits 0 cc1 cmonha-ui undrain
+	node_exits 0 cc1 cmonha-ui drain --force
+	node_exits 0 cc1 cmonha-ui undrain
 	echo >&"$go"
 	client_is connected
 	has_state cc1 backup
-	exits 0 cc2 cmonha-ui drain --force
-	exits 0 cc2 cmonha-ui undrain
+	node_exits 0 cc2 cmonha-ui drain --force
+	node_exits 0 cc2 cmonha-ui undrain
 	held_by cc1
 	echo >&"$go"
 	client_is reset
-	exits 0 cc2 systemctl start cmonha-ui-inspect.service
+	node_exits 0 cc2 systemctl start cmonha-ui-inspect.service
 	prints ":$2" cc2 ss -Htn state established || wrong "the inspection has deleted a connection that was open"
 	has_state cc2 backup
 }
@@ -167,10 +167,10 @@ resets_reused_port() {
 	can_drop_sockets || cannot "this kernel cannot delete a connection in TIME-WAIT"
 	begin_with "s|^vip.*|&, $VIP6/64|"
 	probe until role=leader --url "https://[$VIP6]/" --limit 30 >/dev/null
-	exits 0 cc3 cmonha-ui drain --force
+	node_exits 0 cc3 cmonha-ui drain --force
 	returns_soon "$LAB_VIP" 20001
 	returns_soon "$VIP6" 20002
-	exits 0 cc3 cmonha-ui undrain
+	node_exits 0 cc3 cmonha-ui undrain
 	begin_with ''
 }
 
@@ -184,19 +184,19 @@ ends_own_connection() {
 	node_exec "$from" timeout 120 bash -c "LC_ALL=C cat </dev/tcp/$LAB_VIP/7000" >"$LAB_RUN/own" 2>&1 &
 	program=$!
 	wait_until 5 prints :7000 "$from" ss -Htn state established || wrong "the program does not connect"
-	exits 0 "$from" cmonha-ui drain
+	node_exits 0 "$from" cmonha-ui drain
 	within 12 process_is_gone $program || wrong "the program still waits"
 	grep -q 'abort\|reset' "$LAB_RUN/own" || wrong "the program gets no error: $(cat "$LAB_RUN/own")"
-	exits 0 "$from" systemctl stop idle
-	exits 0 "$from" cmonha-ui undrain
+	node_exits 0 "$from" systemctl stop idle
+	node_exits 0 "$from" cmonha-ui undrain
 }
 
 wrong_use() {
 	local duration
-	for duration in 30 0s 721h 1.5h; do exits 64 cc1 cmonha-ui drain --for "$duration"; done
-	exits 64 cc1 cmonha-ui drain --reason "$(printf %0201d 0)"
-	exits 77 cc1 runuser -u nobody -- /usr/sbin/cmonha-ui drain
-	exits 0 cc1 cmonha-ui undrain
+	for duration in 30 0s 721h 1.5h; do node_exits 64 cc1 cmonha-ui drain --for "$duration"; done
+	node_exits 64 cc1 cmonha-ui drain --reason "$(printf %0201d 0)"
+	node_exits 77 cc1 runuser -u nobody -- /usr/sbin/cmonha-ui drain
+	node_exits 0 cc1 cmonha-ui undrain
 	said '^cc1 is not drained$'
 }
 

@@ -29,29 +29,29 @@ setup_on_el() {
 	target_packages el9 build | grep -E "$in_crb" | stand_in_repository crb
 	add_repository appstream appstream 1
 
-	exits 1 cc3 setpriv --reuid 65534 "$setup"
+	node_exits 1 cc3 setpriv --reuid 65534 "$setup"
 	said 'missing packages: rpm-build' 'run this as root'
-	exits 1 cc3 "$setup"
+	node_exits 1 cc3 "$setup"
 	said 'are in the repository CRB'
 	for id in crb ol9_codeready_builder codeready-builder-for-rhel-9-x86_64-rpms {,rhui-}codeready-builder-for-rhel-9-x86_64-rhui-rpms; do
 		add_repository "$id" crb 0
-		exits 0 cc3 "$setup"
-		exits 0 cc3 rpm -q --whatprovides 'pkgconfig(jansson)' gcc make perl-Test-Harness
+		node_exits 0 cc3 "$setup"
+		node_exits 0 cc3 rpm -q --whatprovides 'pkgconfig(jansson)' gcc make perl-Test-Harness
 		! prints "$id" cc3 dnf -q repolist || wrong "$id stays enabled"
-		exits 0 cc3 setpriv --reuid 65534 "$setup" rpm repo bundle
-		exits 0 cc3 rpm -e crb
+		node_exits 0 cc3 setpriv --reuid 65534 "$setup" rpm repo bundle
+		node_exits 0 cc3 rpm -e crb
 	done
 }
 
 setup_of_tests_on_el() {
 	local purpose
 	for purpose in demo-loopback demo-hosts check; do
-		exits 0 cc3 rpm -e appstream
-		exits 0 cc3 /srv/source/tests/setup "$purpose"
+		node_exits 0 cc3 rpm -e appstream
+		node_exits 0 cc3 /srv/source/tests/setup "$purpose"
 		said '^installing: .*gcc'
-		exits 0 cc3 rpm -q --whatprovides 'pkgconfig(jansson)' gcc haproxy python3
-		exits 0 cc3 setpriv --reuid 65534 /srv/source/tests/setup "$purpose"
-		exits 0 cc3 rpm -e crb
+		node_exits 0 cc3 rpm -q --whatprovides 'pkgconfig(jansson)' gcc haproxy python3
+		node_exits 0 cc3 setpriv --reuid 65534 /srv/source/tests/setup "$purpose"
+		node_exits 0 cc3 rpm -e crb
 	done
 	node_exec cc3 sh -c 'rpm -e appstream && rm /etc/yum.repos.d/appstream.repo /etc/yum.repos.d/crb.repo'
 }

@@ -21,14 +21,14 @@ is_gone() {
 erased() {
 	make_leader cc2
 	page cc2
-	exits 0 cc3 sh -ec 'cmonha-ui drain --force --reason before-the-erase; cmonha-ui undrain'
+	node_exits 0 cc3 sh -ec 'cmonha-ui drain --force --reason before-the-erase; cmonha-ui undrain'
 	node_exec cc3 cat /etc/cmonha-ui/stats.passwords >"$LAB_RUN/passwords"
 	node_exec cc3 dnf -y remove cmonha-ui >"$LAB_RUN/erase.log" 2>&1 || wrong "$(tail -n 15 "$LAB_RUN/erase.log")"
 	grep -qF "$ELECTABLE" "$LAB_RUN/erase.log" || wrong "dnf does not warn that the controller could be elected"
 	! grep -vF "$ELECTABLE" "$LAB_RUN/erase.log" | grep -iE 'scriptlet failed|warning|error' || wrong "dnf reports more than that"
 	node_exec cc3 sh -c '! rpm -q cmonha-ui haproxy keepalived' >/dev/null || wrong "a package is left"
 	is_gone cc3
-	exits 0 cc3 grep -q before-the-erase /var/lib/cmonha-ui/events/commands
+	node_exits 0 cc3 grep -q before-the-erase /var/lib/cmonha-ui/events/commands
 	diff <(grep -E '^[0-9a-f]{32}  etc/services$' "$LAB_RUN/before.cc3") <(snapshot cc3 | grep -E '^[0-9a-f]{32}  etc/services$') ||
 		wrong "/etc/services is not as before"
 	page_of_leader || wrong "the other nodes do not serve"
@@ -67,8 +67,8 @@ erased_everywhere() {
 			wrong "$node: $(tail -n 15 "$LAB_RUN/erase.log")"
 		has_kept_names "$node"
 		is_gone "$node"
-		exits 0 "$node" sh -c "$(example_in conf/man/cmonha-ui.7.md Uninstall 2)"
-		exits 1 "$node" test -e /etc/cmonha-ui -o -e /var/lib/cmonha-ui
+		node_exits 0 "$node" sh -c "$(example_in conf/man/cmonha-ui.7.md Uninstall 2)"
+		node_exits 1 "$node" test -e /etc/cmonha-ui -o -e /var/lib/cmonha-ui
 	done
 }
 

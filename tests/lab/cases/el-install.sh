@@ -28,7 +28,7 @@ published() {
 debians_symbols_are_refused() {
 	cd "$(mktemp -d -p "$LAB_RUN")" || exit
 	"$LAB" copy "$(REQUIRES='libcurl.so.4(CURL_OPENSSL_4)(64bit)' empty_rpm 1)" cc3:/srv/debian.rpm
-	exits 1 cc3 dnf install -y /srv/debian.rpm
+	node_exits 1 cc3 dnf install -y /srv/debian.rpm
 	said 'nothing provides libcurl.so.4\(CURL_OPENSSL_4\)'
 }
 

@@ -11,7 +11,7 @@ other_router_id() {
 }
 waits_and_reports() {
 	edit_on "$(with 'virtual_router_id = 77')" cc3
-	reports cc3 unheard-holder "$(node_address cc1) ("
+	await_finding cc3 unheard-holder "$(node_address cc1) ("
 }
 
 # cc3 still has the other file.
@@ -27,7 +27,7 @@ two_holders() { [ "$(vip_holders | wc -l)" = 2 ]; }
 
 keepalived_hangs() {
 	kill_unit cc1 cmonha-ui-keepalived.service STOP
-	reports cc3 two-holders "$(node_address cc1) ("
+	await_finding cc3 two-holders "$(node_address cc1) ("
 	wait_until 15 holder_is_not cc1 || wrong "the VIP is on: $(vip_holders | xargs)"
 	all_serve
 }
@@ -40,7 +40,7 @@ foreign_machine() {
 	ip -n "${LAB_NS}client" address add "$LAB_VIP/32" dev eth1
 	node_exec client "$LAB_DIR/forge-arp" eth1 "$LAB_VIP" 7 # longer than any node waits for its turn
 	held_by "$from" || wrong "$from has given way to a foreign machine"
-	for node in "${NODES[@]}"; do reports "$node" foreign-holder "$mac"; done
+	for node in "${NODES[@]}"; do await_finding "$node" foreign-holder "$mac"; done
 	kill_unit "$from" cmonha-ui-haproxy.service KILL
 	wait_until 5 holder_is_not "$from" || wrong "the foreign machine keeps the other nodes back"
 }

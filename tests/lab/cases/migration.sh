@@ -38,7 +38,7 @@ prepare() {
 
 dry_run() {
 	quietly "$LAB" install --parallel "${NODES[@]}"
-	exits 0 cc1 cmonha-ui init --vip "$LAB_VIP/24" --certificate self-signed --node "${MEMBERS// /,}"
+	node_exits 0 cc1 cmonha-ui init --vip "$LAB_VIP/24" --certificate self-signed --node "${MEMBERS// /,}"
 	said 'forward = 81:80'
 	to_all 78
 	said '^cc3: .*the manual setup still runs' 'no node was changed'
@@ -54,7 +54,7 @@ switch_over() {
 	on_all stop_as_advised
 	to_all 0
 	said '^verified: 3 nodes'
-	exits 0 cc2 cmonha-ui verify
+	node_exits 0 cc2 cmonha-ui verify
 	never_said 'manual setup'
 	gets 200 -L "http://$LAB_VIP:81/"
 	gets 200 "https://$LAB_VIP/"

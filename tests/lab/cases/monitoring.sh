@@ -95,11 +95,11 @@ alert() {
 is_served() { if [ -e "$PROBE_TARGETS" ]; then wait_until 30 panel_shows 1; else page_of_leader 30; fi; }
 
 # The leader's controller hangs.
-no_leader_begin() { leader >"$LAB_RUN/hanging"; sim "$(cat "$LAB_RUN/hanging")" fault hang; }
-no_leader_end() { sim "$(cat "$LAB_RUN/hanging")" fault none; }
+no_leader_begin() { leader >"$LAB_RUN/hanging"; node_sim "$(cat "$LAB_RUN/hanging")" fault hang; }
+no_leader_end() { node_sim "$(cat "$LAB_RUN/hanging")" fault none; }
 
-two_leaders_begin() { other "$(leader)" >"$LAB_RUN/second"; sim "$(cat "$LAB_RUN/second")" fault claim-leader; }
-two_leaders_end() { sim "$(cat "$LAB_RUN/second")" fault none; }
+two_leaders_begin() { other "$(leader)" >"$LAB_RUN/second"; node_sim "$(cat "$LAB_RUN/second")" fault claim-leader; }
+two_leaders_end() { node_sim "$(cat "$LAB_RUN/second")" fault none; }
 
 hidden_follower_begin() {
 	other "$(leader)" >"$LAB_RUN/hidden"

@@ -5,19 +5,19 @@
 
 PASSWORD='a "long" päss\word'
 
-set_password() { node_exec "$1" chpasswd <<<"dba:$2"; }
+set_dba_password() { node_exec "$1" chpasswd <<<"dba:$2"; }
 
 # add_operator NODE: dba takes over the ssh key that ssh_between_nodes has given to root.
 add_operator() {
 	node_exec "$1" sh -ec 'useradd -m -s /bin/bash -G sudo dba; rm -r /root/.ssh'
-	set_password "$1" "$PASSWORD"
+	set_dba_password "$1" "$PASSWORD"
 	ssh_give_key "$1" dba
 	"$LAB" copy "$LAB_DIR/typed" "$1:/opt/typed"
 }
 
-# types STATUS COMMAND [ANSWER...]: runs the command in dba's login shell on cc1, at a terminal. One prompt too many
+# dba_types STATUS COMMAND [ANSWER...]: runs the command in dba's login shell on cc1, at a terminal. One prompt too many
 # gives the status 124.
-types() {
+dba_types() {
 	local status=0
 	{ [ $# -lt 3 ] || printf '%s\n' "${@:3}"; } |
 		node_exec cc1 runuser --login dba --command "python3 /opt/typed $2" >"$LAB_RUN/terminal" || status=$?

@@ -47,7 +47,7 @@ two_claim_to_lead() {
 	node=$(leader)
 	second=$(other "$node")
 	unit=$(check_unit "$(holder)")
-	sim "$second" fault claim-leader >/dev/null
+	node_sim "$second" fault claim-leader >/dev/null
 	wait_until 10 user_sees 'Two controllers claim to lead.' || wrong "users see: $(user_gets)"
 	user_gets | tail -n 1 | grep -qx 503 || wrong "the status is not 503"
 	user_gets >"$LAB_RUN/page"
@@ -60,16 +60,16 @@ two_claim_to_lead() {
 	administrator_sees /haproxy 'Statistics Report' || wrong "/haproxy needs the check"
 	node_exec "$(holder)" systemctl start "$unit"
 	wait_until 10 user_sees 'Two controllers claim to lead.' || wrong "with it users see: $(user_gets)"
-	sim "$second" fault none >/dev/null
+	node_sim "$second" fault none >/dev/null
 	page "$node" || wrong "the leader's page does not come back"
 }
 
 ui_of_leader_is_down() {
 	local node
 	node=$(leader)
-	sim "$node" ui down >/dev/null
-	wait_until 10 user_sees "The leader's web interface does not respond." || { sim "$node" ui up >/dev/null; wrong "users see: $(user_gets)"; }
-	sim "$node" ui up >/dev/null
+	node_sim "$node" ui down >/dev/null
+	wait_until 10 user_sees "The leader's web interface does not respond." || { node_sim "$node" ui up >/dev/null; wrong "users see: $(user_gets)"; }
+	node_sim "$node" ui up >/dev/null
 	page "$node" || wrong "the leader's page does not come back"
 }
 

@@ -18,7 +18,7 @@ delete_rules() { node_exec "$1" nft 'add table inet partial; delete table inet p
 repair() { on_all delete_rules && all_well; }
 
 # The request fills a frame.
-works() { browser -m 2 -d "{\"operation\":\"getAllClusterInfo\",\"padding\":\"$(printf %02000d 0)\"}" "$SITE/single/v2/clusters" | grep -q answered_by; }
+user_works() { browser -m 2 -d "{\"operation\":\"getAllClusterInfo\",\"padding\":\"$(printf %02000d 0)\"}" "$SITE/single/v2/clusters" | grep -q answered_by; }
 new_login() { rm -f "$LAB_RUN/cookies" && shows "$(settled_leader)"; }
 users_node() { awk '$6 == "cmonha.node" { print $7 }' "$LAB_RUN/cookies"; }
 
@@ -29,7 +29,7 @@ relieved() {
 	echo "      served again after $((SECONDS - since)) s"
 }
 # The user keeps trying, since a closed port moves nothing otherwise.
-holds_and_works() { works && "$@"; }
+holds_and_works() { user_works && "$@"; }
 
 main_pid() { node_exec "$1" systemctl show -p MainPID --value "$2"; }
 was_restarted() { status_has "$1" "any(.notes[]; .kind == \"restarted\" and (.text | contains(\"$2\")))"; }

@@ -41,10 +41,10 @@ member_fails() {
 	local node
 	wait_until 10 shows_not none || wrong "no node is shown"
 	node=$(shown_node)
-	sim "$node" $1 >/dev/null
+	node_sim "$node" $1 >/dev/null
 	wait_until 20 shows_not "$node" || wrong "no other node than $node is shown"
 	expect_plugin "^CMONHA WARNING: $node: "
-	sim "$node" $2 >/dev/null
+	node_sim "$node" $2 >/dev/null
 	expect_plugin '^CMONHA OK'
 }
 
@@ -60,13 +60,13 @@ address_moves() {
 
 alone_serves() {
 	sed -i '/^\[node cc[23]\]/a roles = proxy' "$LAB_RUN/pool.conf"
-	sim cc1 fault no-ha >/dev/null
+	node_sim cc1 fault no-ha >/dev/null
 	apply_at_once "$LAB_RUN/pool.conf"
 	expect_plugin '^CMONHA OK'
 	wait_until 10 has_controller cc1 || wrong "its web UI has no controller"
-	sim cc1 fault refuse >/dev/null
+	node_sim cc1 fault refuse >/dev/null
 	expect_plugin '^CMONHA CRITICAL: no backend is available: cmon on cc1 is stopped'
-	sim cc1 fault no-ha >/dev/null
+	node_sim cc1 fault no-ha >/dev/null
 	probe until node=cc1 --limit 15 >/dev/null || wrong "the VIP does not show cc1"
 }
 

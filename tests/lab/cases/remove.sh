@@ -26,13 +26,13 @@ port_is_free() { ! node_exec "$1" ss -Htln "sport = :$2" | grep -q .; }
 # On all nodes at once, so that none can give the history back to the others.
 package_removed_and_back() {
 	local node passwords
-	exits 0 cc3 sh -ec 'cmonha-ui drain --force --reason before-the-removal; cmonha-ui undrain'
+	node_exits 0 cc3 sh -ec 'cmonha-ui drain --force --reason before-the-removal; cmonha-ui undrain'
 	passwords=$(node_exec cc1 cat /etc/cmonha-ui/stats.passwords)
 	name_in_firewall cc1
-	for node in "${NODES[@]}"; do exits 0 "$node" env DEBIAN_FRONTEND=noninteractive apt-get remove -y -q cmonha-ui; done
+	for node in "${NODES[@]}"; do node_exits 0 "$node" env DEBIAN_FRONTEND=noninteractive apt-get remove -y -q cmonha-ui; done
 	has_kept_names cc1
 	firewall_loads cc1
-	for node in "${NODES[@]}"; do exits 0 "$node" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q cmonha-ui; done
+	for node in "${NODES[@]}"; do node_exits 0 "$node" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q cmonha-ui; done
 	wait_until 30 prints before-the-removal cc1 cmonha-ui history || wrong "the history is lost"
 	[ "$(node_exec cc1 cat /etc/cmonha-ui/stats.passwords)" = "$passwords" ] || wrong "the passwords are lost"
 	page_of_leader 30 || wrong "the nodes do not serve again"

@@ -46,9 +46,9 @@ having() {
 roles() {
 	local node
 	make_leader "$1"
-	for node in "${NODES[@]}"; do [ "$node" = "$2" ] || exits 0 "$node" cmonha-ui drain --force; done
+	for node in "${NODES[@]}"; do [ "$node" = "$2" ] || node_exits 0 "$node" cmonha-ui drain --force; done
 	wait_until 5 is_active "$2" || wrong "the virtual IP is on: $(vip_holders | xargs)"
-	for node in "${NODES[@]}"; do [ "$node" = "$2" ] || exits 0 "$node" cmonha-ui undrain; done
+	for node in "${NODES[@]}"; do [ "$node" = "$2" ] || node_exits 0 "$node" cmonha-ui undrain; done
 	all_well
 }
 is_active() { [ "$(vip_holders)" = "$1" ]; }
@@ -65,13 +65,13 @@ wrong_port() {
 	roles cc1 cc2
 	stops_at cc3
 	grep ^fatal "$ANSIBLE/log" | head -n 1 | sed 's/^/      /'
-	exits 0 cc1 cmonha-ui drain --force
-	exits 0 cc2 cmonha-ui drain --force
+	node_exits 0 cc1 cmonha-ui drain --force
+	node_exits 0 cc2 cmonha-ui drain --force
 	wait_until 5 is_active cc3 || wrong "the virtual IP is on: $(vip_holders | xargs)"
-	exits 0 cc1 cmonha-ui undrain
-	exits 0 cc2 cmonha-ui undrain
+	node_exits 0 cc1 cmonha-ui undrain
+	node_exits 0 cc2 cmonha-ui undrain
 	stops_at cc3
-	exits 0 cc3 cmonha-ui rollback
+	node_exits 0 cc3 cmonha-ui rollback
 	wait_until 5 status_has cc3 '.role == "follower"' || wrong "the rollback has not repaired cc3"
 	changed .
 	all_well
@@ -94,14 +94,14 @@ expired_certificate() {
 
 cluster_is_down() {
 	on_all node_exec sh -c 'printf "[check]\nrpc_port = 9599\n" >>/etc/cmonha-ui/cluster.conf && { cmonha-ui apply || [ $? = 69 ]; }' >/dev/null 2>&1
-	reported '^CMONHA CRITICAL'
+	await_plugin '^CMONHA CRITICAL'
 	right_change . "vip = $LAB_VIP"
 }
 
 controller_is_stopped() {
 	make_leader cc1
 	node_exec cc3 systemctl stop cmon
-	reported cc3:
+	await_plugin cc3:
 	changed '.cmonha_ui_settings.ui.request_timeout = "9s"'
 	[ "$(having 'request_timeout = 9s')" = "${NODES[*]}" ] || wrong "the change has not reached all nodes"
 	node_exec cc3 systemctl start cmon
@@ -128,9 +128,9 @@ repairs_only_what_differs() {
 	make_leader cc1
 	node_exec cc2 systemctl stop cmonha-ui-keepalived
 	changed .
-	exits 0 cc3 grep :10001 "$YAML"
-	exits 3 cc2 systemctl is-active cmonha-ui-keepalived
-	exits 0 cc2 cmonha-ui apply
+	node_exits 0 cc3 grep :10001 "$YAML"
+	node_exits 3 cc2 systemctl is-active cmonha-ui-keepalived
+	node_exits 0 cc2 cmonha-ui apply
 	all_well
 }
 

@@ -73,11 +73,11 @@ node_leaves() {
 	node_exec cc3 systemctl stop cmon
 	node_exec cc3 sh -c "echo 'unfinished: [' >>$YAML"
 	not_played 'may still use the leader port.*another run will purge' ''
-	exits 0 cc3 test -e /usr/sbin/cmonha-ui
+	node_exits 0 cc3 test -e /usr/sbin/cmonha-ui
 	node_exec cc3 sh -c "sed -i '/^unfinished/d; s/:10001/:9501/' $YAML && systemctl restart cmon-proxy"
 	played
-	exits 1 cc3 test -e /usr/sbin/cmonha-ui -o -e /etc/cmonha-ui
-	exits 1 cc2 grep cc3 /var/lib/cmonha-ui/cluster.conf
+	node_exits 1 cc3 test -e /usr/sbin/cmonha-ui -o -e /etc/cmonha-ui
+	node_exits 1 cc2 grep cc3 /var/lib/cmonha-ui/cluster.conf
 	shows cc1
 }
 
@@ -102,7 +102,7 @@ stops_at_a_failure() {
 
 nobody_is_served() {
 	on_all node_exec systemctl stop cmon
-	reported CRITICAL
+	await_plugin CRITICAL
 	not_played '"critical: ' ''
 }
 
@@ -110,7 +110,7 @@ removal() {
 	local node
 	played --extra-vars cmonha_ui_state=absent
 	for node in "${NODES[@]}"; do
-		exits 1 "$node" sh -c "find /etc /usr/sbin -name '*cmonha*' | grep . || grep :10001 $YAML"
+		node_exits 1 "$node" sh -c "find /etc /usr/sbin -name '*cmonha*' | grep . || grep :10001 $YAML"
 	done
 	[ -z "$(vip_holders)" ] || wrong "the virtual IP is on: $(vip_holders | xargs)"
 	second_run_changes_nothing --extra-vars cmonha_ui_state=absent

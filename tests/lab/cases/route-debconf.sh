@@ -45,8 +45,8 @@ replaced() {
 	before=$(node_exec cc1 md5sum /etc/cmonha-ui/{certificate.pem,stats.passwords})
 	purge cc3
 	preseed cc3
-	exits 78 cc3 sh -c "$step"
-	exits 0 cc2 sh -c "$step"
+	node_exits 78 cc3 sh -c "$step"
+	node_exits 0 cc2 sh -c "$step"
 	[ "$(node_exec cc3 md5sum /etc/cmonha-ui/{certificate.pem,stats.passwords})" = "$before" ] || wrong "the cluster has other secrets"
 }
 

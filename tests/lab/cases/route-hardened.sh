@@ -11,8 +11,8 @@
 ADMINISTRATOR=op1 PASSWORD=Lab-pass-1
 SMALLEST='The smallest installation'
 
-# types NODE COMMANDS: runs them at a terminal, in the administrator's login shell, and types the password at each prompt.
-types() {
+# administrator_types NODE COMMANDS: runs them at a terminal, in the administrator's login shell, and types the password at each prompt.
+administrator_types() {
 	local output=$LAB_RUN/terminal.$1 status=0
 	node_exec "$1" sh -c 'cat >/opt/commands; chmod 644 /opt/commands' <<<"$2"
 	printf "$PASSWORD\\n%.0s" 1 2 3 |
@@ -48,8 +48,8 @@ give_key() {
 }
 reboot_node() { "$LAB" shutdown "$1" && "$LAB" boot "$1"; }
 is_hardened() {
-	exits 0 "$1" sh -c '! echo | openssl md5 && openssl list -providers | grep -x "  fips"'
-	exits 0 "$1" sh -ec 'firewall-cmd --state; findmnt -no OPTIONS /tmp | grep noexec; sshd -T | grep -x "permitrootlogin no"'
+	node_exits 0 "$1" sh -c '! echo | openssl md5 && openssl list -providers | grep -x "  fips"'
+	node_exits 0 "$1" sh -ec 'firewall-cmd --state; findmnt -no OPTIONS /tmp | grep noexec; sshd -T | grep -x "permitrootlogin no"'
 }
 
 hardened() {
@@ -67,20 +67,20 @@ hardened() {
 }
 
 # The rules for the nodes' own zone are enough.
-paste_rules() { types "$1" "$(sed -n "/run on $1:\$/,/^[^ ]/{ /^    .*--zone=drop/p }" "$LAB_RUN/dry-run")"; }
+paste_rules() { administrator_types "$1" "$(sed -n "/run on $1:\$/,/^[^ ]/{ /^    .*--zone=drop/p }" "$LAB_RUN/dry-run")"; }
 
 # The README's step 2 sends a site with a firewall to the dry run, which needs the cluster file of step 3.
 installation() {
 	local set_up node
 	set_up=$(example_in README.md Install 'cmonha-ui init')
-	on_all types "$(example_in README.md Install 'apt install')"
+	on_all administrator_types "$(example_in README.md Install 'apt install')"
 	make_leader cc2
-	types cc1 "${set_up%%cmonha-ui apply*}"
-	types cc1 'cmonha-ui apply --cluster --dry-run'
+	administrator_types cc1 "${set_up%%cmonha-ui apply*}"
+	administrator_types cc1 'cmonha-ui apply --cluster --dry-run'
 	cp "$LAB_RUN/said" "$LAB_RUN/dry-run"
 	on_all paste_rules
 	for node in "${NODES[@]}"; do ! changes "$node" || wrong "$node has logged a change before the first apply"; done
-	types cc1 "cmonha-ui apply${set_up#*cmonha-ui apply}"
+	administrator_types cc1 "cmonha-ui apply${set_up#*cmonha-ui apply}"
 	said '^verify: OK'
 	shows cc2
 	all_well
@@ -102,7 +102,7 @@ failover() {
 drain() {
 	local active
 	active=$(holder)
-	types "$active" 'sudo cmonha-ui drain --reason "kernel update"; sudo cmonha-ui undrain'
+	administrator_types "$active" 'sudo cmonha-ui drain --reason "kernel update"; sudo cmonha-ui undrain'
 	relieved holder_is_not "$active"
 	centrally_logged "$active" '"kind":"drain"' '"author":"op1"' '"reason":"kernel update"'
 	centrally_logged "$active" '"kind":"undrain"' '"author":"op1"'
@@ -116,7 +116,7 @@ page_password() { node_exec cc1 sed -n 's/^stats //p' /etc/cmonha-ui/stats.passw
 new_passwords() {
 	local old new node
 	old=$(page_password)
-	types cc1 "$(manual_block 7 "Change the cluster page's password" 1)"
+	administrator_types cc1 "$(manual_block 7 "Change the cluster page's password" 1)"
 	new=$(page_password)
 	for node in "${NODES[@]}"; do
 		centrally_logged "$node" '"author":"op1 on cc1"' '"change":"passwords"'
@@ -129,7 +129,7 @@ new_passwords() {
 
 # The inspection's unit has a sandbox of its own, and lets the journal keep only some priorities.
 renewal() {
-	types cc1 'sudo cmonha-ui certificate --force; sudo systemctl start cmonha-ui-inspect; cmonha-ui apply --cluster'
+	administrator_types cc1 'sudo cmonha-ui certificate --force; sudo systemctl start cmonha-ui-inspect; cmonha-ui apply --cluster'
 	centrally_logged cc1 '"kind":"certificate"' '"author":"op1"'
 	centrally_logged cc1 '"change":"certificate"' '"trigger":"its file was replaced"'
 	centrally_logged cc2 '"change":"certificate"' '"author":"op1 on cc1"'
@@ -142,13 +142,13 @@ automatic_apply() {
 
 # shellcheck disable=SC2016 # for the inner shell
 is_smallest() {
-	exits 0 "$1" sh -ec 'test ! -e /usr/sbin/xinetd; systemctl is-active cmonha-ui-check.socket
+	node_exits 0 "$1" sh -ec 'test ! -e /usr/sbin/xinetd; systemctl is-active cmonha-ui-check.socket
 		for unit in haproxy keepalived; do if systemctl is-enabled $unit || systemctl is-active $unit; then exit 1; fi; done'
 }
 
 made_smaller() {
 	local node
-	types cc1 "sudo sed -i '/^\[check\]/a server = systemd' /etc/cmonha-ui/cluster.conf; cmonha-ui apply --cluster"
+	administrator_types cc1 "sudo sed -i '/^\[check\]/a server = systemd' /etc/cmonha-ui/cluster.conf; cmonha-ui apply --cluster"
 	for node in "${NODES[@]}"; do
 		centrally_logged "$node" '"settings":\{"\[check\] server":"systemd"\}'
 		show_changes "$node" 1
@@ -161,10 +161,10 @@ made_smaller() {
 
 smallest_from_the_start() {
 	make_leader cc1
-	types cc3 'sudo apt purge cmonha-ui haproxy keepalived'
+	administrator_types cc3 'sudo apt purge cmonha-ui haproxy keepalived'
 	centrally_logged cc3 '"kind":"remove","node":"cc3","author":"op1"'
-	types cc3 "sudo sh -ec '$(manual_block 7 "$SMALLEST" 'apt install')'"
-	types cc1 'cmonha-ui apply --cluster; sudo cmonha-ui verify'
+	administrator_types cc3 "sudo sh -ec '$(manual_block 7 "$SMALLEST" 'apt install')'"
+	administrator_types cc1 'cmonha-ui apply --cluster; sudo cmonha-ui verify'
 	is_smallest cc3
 	all_well
 }

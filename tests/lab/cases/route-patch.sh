@@ -59,15 +59,15 @@ attended() {
 	echo "      the user's requests: $(sort "$LAB_RUN/requests" | uniq -c | awk '{ print $1, "with status", $2 }' | paste -sd,)"
 	[ "$status" = 0 ] || exit 1
 	[ "$(xargs <"$LAB_RUN/rebooted")" = "$1" ] || wrong "rebooted: $(xargs <"$LAB_RUN/rebooted"); $(grep ^fatal "$ANSIBLE/log")"
-	for node in "${NODES[@]}"; do exits 1 "$node" test -e /var/lib/cmonha-ui/drain; done
+	for node in "${NODES[@]}"; do node_exits 1 "$node" test -e /var/lib/cmonha-ui/drain; done
 	[ "$(grep -c 401 "$LAB_RUN/requests")" -le "$2" ] || wrong "the user had to log in too often"
 	[ "$(grep -vE '401|moved' "$LAB_RUN/requests" | sort -u)" = 200 ] || wrong "requests have failed"
 }
 
 keeps_other_drains() {
-	exits 0 cc2 env SUDO_USER=alice cmonha-ui drain
+	node_exits 0 cc2 env SUDO_USER=alice cmonha-ui drain
 	not_played 'cc2: it is drained by alice' cmonha_ui_patch_timeout=1
-	exits 0 cc2 cmonha-ui undrain
+	node_exits 0 cc2 cmonha-ui undrain
 	said 'no longer drained'
 }
 
@@ -82,10 +82,10 @@ stops_midway() {
 
 # The drain is what a run leaves behind when it is killed.
 runs_again() {
-	exits 0 cc2 cmonha-ui drain --reason "$(sed -n 's/^ *__cmonha_ui_reason: //p' "$ANSIBLE/$PLAYBOOK")"
+	node_exits 0 cc2 cmonha-ui drain --reason "$(sed -n 's/^ *__cmonha_ui_reason: //p' "$ANSIBLE/$PLAYBOOK")"
 	NEW_LEADER=cc2 attended 'cc3 cc1 cc2' 1 played
 	all_have "$PRESENT"
-	exits 0 cc1 cmonha-ui status --cluster
+	node_exits 0 cc1 cmonha-ui status --cluster
 }
 
 only_updates() {

@@ -57,13 +57,13 @@ new_certificate() {
 emergency_edit() {
 	manual_run cc3 'I need ClusterControl now, and suspect this package' 1
 	agent cc3 2
-	exits 0 cc3 grep :10001 "$YAML"
+	node_exits 0 cc3 grep :10001 "$YAML"
 }
 
 invalid_file() {
 	echo 'misspelt = yes' >>"$MODULE/files/cluster.conf"
 	agent cc3 4
-	exits 1 cc3 grep misspelt /etc/cmonha-ui/cluster.conf
+	node_exits 1 cc3 grep misspelt /etc/cmonha-ui/cluster.conf
 }
 
 t_run "three machines with Puppet, and the module of the manual" prepared

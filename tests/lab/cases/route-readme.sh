@@ -31,7 +31,7 @@ second_address() {
 	local node
 	played --extra-vars "{\"cmonha_ui_vip\": [\"$LAB_VIP/24\", \"$LAB_NET.201/24\"], \"cmonha_ui_fail_on\": \"warning\"}"
 	for node in "${NODES[@]}"; do SITE=https://$LAB_NET.201 has_the_secrets_of_cc1 "$node"; done
-	exits 0 cc2 cmonha-ui apply --cluster
+	node_exits 0 cc2 cmonha-ui apply --cluster
 }
 
 dead_node() {
@@ -40,7 +40,7 @@ dead_node() {
 	shows cc1
 	played --limit cc1,cc2
 	grep -q '"warning: .*cc3' "$ANSIBLE/log" || wrong "the play does not name the dead node: $(tail -n 30 "$ANSIBLE/log")"
-	exits 0 cc1 grep -x 'shared_login = yes' /var/lib/cmonha-ui/cluster.conf
+	node_exits 0 cc1 grep -x 'shared_login = yes' /var/lib/cmonha-ui/cluster.conf
 	"$LAB" boot cc3
 }
 

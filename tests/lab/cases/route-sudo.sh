@@ -42,7 +42,7 @@ installs() {
 patches_one_node() {
 	local booter status=0
 	make_leader cc1
-	exits 0 cc3 systemd-run --remain-after-exit --property 'ExecStop=/bin/sleep 10' \
+	node_exits 0 cc3 systemd-run --remain-after-exit --property 'ExecStop=/bin/sleep 10' \
 		--property 'After=ssh.service systemd-user-sessions.service' true
 	: >"$LAB_RUN/playing"
 	boot_stopped_nodes >"$LAB_RUN/rebooted" &
@@ -53,7 +53,7 @@ patches_one_node() {
 	wait "$booter"
 	[ "$status" = 0 ] || exit 1
 	[ "$(cat "$LAB_RUN/rebooted")" = cc3 ] || wrong "the playbook has ended before cc3 was rebooted"
-	exits 1 cc3 test -e /var/lib/cmonha-ui/drain
+	node_exits 1 cc3 test -e /var/lib/cmonha-ui/drain
 	all_well
 }
 
@@ -64,7 +64,7 @@ changes_one_node() {
 	played --limit cc3 --extra-vars 'cmonha_ui_certificate=given.crt cmonha_ui_certificate_key=given.key cmonha_ui_fail_on=never'
 	node_exec client curl -sS -m 30 -o /dev/null --cacert "$ANSIBLE/given.crt" --connect-to "::$(node_address cc3):" \
 		https://cc.example.com:81/ || wrong "cc3 does not present the given certificate"
-	exits 1 cc3 test -e /var/lib/cmonha-ui/ansible-trial.json
+	node_exits 1 cc3 test -e /var/lib/cmonha-ui/ansible-trial.json
 }
 
 t_run "three machines admit only an ordinary user, whose login prints text" prepared

@@ -15,9 +15,9 @@ finish_as_printed() {
 	[ -n "$step" ] || wrong "the installation names no finishing step: $(tail -n 20 "$2")"
 	quietly ssh_between_nodes
 	all_well
-	exits 0 "$(other "$1")" cmonha-ui verify
+	node_exits 0 "$(other "$1")" cmonha-ui verify
 	said "^note: .*\"$step\""
-	exits 0 "$1" sh -c "$step"
+	node_exits 0 "$1" sh -c "$step"
 }
 
 # A client that knows only the certificate and the passwords of cc1 opens the UI and the cluster page of this node.
@@ -36,7 +36,7 @@ is_the_readmes_cluster() {
 	all_well
 	for node in "${NODES[@]}"; do
 		has_the_secrets_of_cc1 "$node"
-		exits 0 "$node" cmonha-ui verify
+		node_exits 0 "$node" cmonha-ui verify
 		! grep -E '^note: .*(certificate|password|apply --cluster)' "$LAB_RUN/said" || wrong "verify on $node still has that note"
 	done
 

@@ -14,13 +14,13 @@ shown_by_s9s() {
 }
 
 not_needed() {
-	quietly sim cc2 habit ping=role
+	quietly node_sim cc2 habit ping=role
 	wait_until 30 has_ended cc2 || wrong "the unit stays although the ping names the role"
 }
 
 needed_without_a_watcher() {
 	node_exec cc2 systemctl stop cmonha-ui.target
-	quietly sim cc2 habit ping=no-role
+	quietly node_sim cc2 habit ping=no-role
 	shown_by_s9s cc2
 }
 

@@ -44,8 +44,8 @@ follows_the_leader() {
 follows_the_address() {
 	local node
 	all_stand_by
-	for node in cc2 cc1; do exits 0 "$node" cmonha-ui drain; done
-	for node in cc2 cc1; do exits 0 "$node" cmonha-ui undrain; done
+	for node in cc2 cc1; do node_exits 0 "$node" cmonha-ui drain; done
+	for node in cc2 cc1; do node_exits 0 "$node" cmonha-ui undrain; done
 	called "aws ec2 assign-private-ip-addresses .* --private-ip-addresses $LAB_VIP"
 	wait_until 5 prints '\{"text": "cc3 has the virtual IP' cc3 cat /run/posted || wrong "nothing was posted"
 }
@@ -64,7 +64,7 @@ without_proxy() {
 	begin_with '/node cc3/a roles = controller'
 	make_leader cc3
 	leader_units_on cc3
-	exits 0 cc3 cmonha-ui remove
+	node_exits 0 cc3 cmonha-ui remove
 	leader_units_on ''
 	begin_with ''
 }

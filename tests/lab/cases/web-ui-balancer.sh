@@ -46,7 +46,7 @@ drained() {
 	printf 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0\0\0\6\1\5\0\0\0\1\202\207\204\1\1x' |
 		node_exec client timeout 120 openssl s_client -quiet -alpn h2 -connect "$(node_address cc1):81" >/dev/null 2>&1 &
 	kept=$!
-	exits 0 cc1 cmonha-ui drain &
+	node_exits 0 cc1 cmonha-ui drain &
 	drain=$!
 	wait_until 5 checks_are '503 200 200' https || wrong "the checks answer $(checks https)"
 	job cc1 late 22 &
@@ -62,7 +62,7 @@ drained() {
 	node_exec cc1 systemctl start cmonha-ui-watch
 	shows cc2
 	all_well
-	exits 0 cc1 cmonha-ui undrain
+	node_exits 0 cc1 cmonha-ui undrain
 	checks_are '200 200 200' || wrong "after the drain the checks answer $(checks)"
 	wait_until 5 balancer_uses cc1 cc2 cc3
 }
@@ -75,7 +75,7 @@ isolated() {
 	prints 'impaired, and takes no users' cc3 cmonha-ui status || wrong "$(node_exec cc3 cmonha-ui status)"
 	route
 	wait_until 20 balancer_uses cc1 cc2 cc3 || wrong "the checks answer $(checks)"
-	exits 0 cc1 cmonha-ui history
+	node_exits 0 cc1 cmonha-ui history
 	said 'cc3 was lost.*unknown how long the users of cc3 waited' 'none \(planned\) +cc1 was drained'
 }
 
@@ -85,10 +85,10 @@ no_proxy() {
 	node_exec cc3 systemctl stop cmonha-ui-haproxy
 	wait_until 8 balancer_uses cc2 || wrong "the checks answer $(checks)"
 	shows cc2
-	exits 69 cc2 cmonha-ui drain
+	node_exits 69 cc2 cmonha-ui drain
 	said 'no other proxy is healthy'
 	node_exec cc2 systemctl stop cmonha-ui-haproxy
-	reported '^CMONHA CRITICAL.*no proxy that answers takes users'
+	await_plugin '^CMONHA CRITICAL.*no proxy that answers takes users'
 	wait_until 5 prints '^users: NOT served.*No proxy takes users' cc1 cmonha-ui status --cluster
 }
 

@@ -53,14 +53,14 @@ failing_unit_backs_off() {
 	wait_until 15 journal_has $unit 'next start waits for 2 s' || wrong "it does not back off"
 	[ "$(node_exec cc3 systemctl show -P NRestarts $unit)" -lt 10 ] || wrong "it backs off too late"
 	journal_has $unit "unknown keyword 'nonsense'" || wrong "the journal lacks the reason"
-	exits 0 cc3 cmonha-ui apply
+	node_exits 0 cc3 cmonha-ui apply
 	all_well
 }
 
 takeover_hangs() {
 	drop_in cmonha-ui-xinetd ExecStop= 'ExecStop=-/bin/sleep infinity'
 	node_exec cc3 sh -c 'systemctl daemon-reload; systemctl start cmonha-ui-xinetd'
-	exits 0 cc3 timeout 30 systemctl restart xinetd
+	node_exits 0 cc3 timeout 30 systemctl restart xinetd
 	node_exec cc3 systemctl kill cmonha-ui-xinetd
 	remove_drop_ins
 	node_exec cc3 systemctl restart cmonha-ui-xinetd
@@ -122,7 +122,7 @@ has_booted_quietly() {
 	serves cc3
 	for unit in haproxy leader; do
 		prints '^0$' cc3 systemctl show -P NRestarts "cmonha-ui-$unit.service" || wrong "cmonha-ui-$unit has failed meanwhile"
-		exits 0 cc3 journalctl -q -b -u "cmonha-ui-$unit"
+		node_exits 0 cc3 journalctl -q -b -u "cmonha-ui-$unit"
 		[ "$(grep -c 'waiting until' "$LAB_RUN/said")" = 1 ] || wrong "cmonha-ui-$unit has not logged its wait once"
 		! grep ALERT "$LAB_RUN/said" || wrong "cmonha-ui-$unit has logged this alert"
 	done
@@ -176,7 +176,7 @@ clone_gets_address_late() {
 		sleep 1
 	done
 	! is_up cmonha-ui-keepalived || wrong "keepalived runs as $active"
-	exits 0 cc3 cmonha-ui apply
+	node_exits 0 cc3 cmonha-ui apply
 	serves cc3
 	all_well
 }

@@ -61,7 +61,7 @@ offers() { [ "$(offered)" = "$1" ]; }
 tls_versions() {
 	offers '1_2 1_3' || wrong "the versions of TLS are: $(offered)"
 	node_exec cc1 sed -i "/^\[ui\]/a $(manual_block 7 'Restrict the TLS versions' 1)" /etc/cmonha-ui/cluster.conf
-	exits 0 cc1 cmonha-ui apply --cluster
+	node_exits 0 cc1 cmonha-ui apply --cluster
 	wait_until 5 offers 1_3 || wrong "the versions of TLS are: $(offered)"
 	shows cc3
 }
@@ -84,7 +84,7 @@ restored() {
 	manual_run cc1 'Back up and restore' 1
 	prints '^600$' cc1 stat -c %a backup.tar || wrong "others can read the backup"
 	node_exec cc1 sed -i /^tls_min_version/d /etc/cmonha-ui/cluster.conf
-	exits 0 cc1 cmonha-ui apply --cluster
+	node_exits 0 cc1 cmonha-ui apply --cluster
 	wait_until 5 offers '1_2 1_3' || wrong "the versions of TLS are: $(offered)"
 	manual_run cc1 'Back up and restore' 2
 	wait_until 5 offers 1_3 || wrong "the versions of TLS are: $(offered)"
@@ -124,19 +124,19 @@ stays_on() {
 	local active
 	active=$(holder)
 	prints ':9600 ' "$active" ss -Hltn || wrong "there is no cluster page"
-	exits 0 "$active" grep ^cmonhachk /etc/services
+	node_exits 0 "$active" grep ^cmonhachk /etc/services
 	node_exec "$active" sed -i -e '/^\[ui\]/a stats = off' -e '$a [check]\nquorum = no\nservices_line = no' /etc/cmonha-ui/cluster.conf
-	exits 0 "$active" cmonha-ui apply --cluster
-	exits 1 "$active" grep ^cmonhachk /etc/services
+	node_exits 0 "$active" cmonha-ui apply --cluster
+	node_exits 1 "$active" grep ^cmonhachk /etc/services
 	wait_until 5 lacks_page "$active" || wrong "the cluster page stays"
-	exits 0 "$active" systemctl is-active cmonha-ui-watch
-	exits 0 "$active" nft list table inet cmonha_ui
+	node_exits 0 "$active" systemctl is-active cmonha-ui-watch
+	node_exits 0 "$active" nft list table inet cmonha_ui
 	prints 'cmonha-ui-watch' "$active" ss -H0ap || wrong "the watcher captures no packets"
 	wait_until 5 prints '^users: served' "$active" cmonha-ui status --cluster || wrong "nothing is measured: $(plugin)"
 }
 lacks_page() { ! prints ':9600 ' "$1" ss -Hltn; }
 
-set_vip() { node_exec cc1 sed -i "s/^vip.*/vip = $1/" /etc/cmonha-ui/cluster.conf && exits 0 cc1 cmonha-ui apply --cluster; }
+set_vip() { node_exec cc1 sed -i "s/^vip.*/vip = $1/" /etc/cmonha-ui/cluster.conf && node_exits 0 cc1 cmonha-ui apply --cluster; }
 traces() {
 	node_exec "$1" sh -c "pgrep -l keepalived; nft list tables; ss -H0wap | grep cmonha; ss -Hltn sport :10002
 		ip -o address | grep -F $LAB_VIP; systemctl --failed --no-legend; ls /etc/cmonha-ui | grep -E 'keepalived|nft'" || true

@@ -26,7 +26,7 @@ check_is_stopped() {
 	stop_xinetd cc2
 	shows cc2 "$(site_of cc2)"
 	! within 8 check_says cc2 200 || wrong "the check was started again"
-	reported '^CMONHA CRITICAL.*cc2: '
+	await_plugin '^CMONHA CRITICAL.*cc2: '
 }
 
 # cc2 still believes that it leads, and has a virtual IP of its own on the client's side.
@@ -34,7 +34,7 @@ dead_check_and_partition() {
 	local node shown
 	for node in cc1 cc3; do node_exec "$node" systemctl stop cmonha-ui.target; done
 	wait_until 5 holder_is_not cc1
-	sim cc2 fault claim-leader >/dev/null
+	node_sim cc2 fault claim-leader >/dev/null
 	"$LAB" partition 'cc2|cc1 cc3' >/dev/null
 	shows cc2 "$(site_of cc2)"
 	[ -z "$(data_from "$SITE")" ] || wrong "the virtual IP shows a deposed leader while its check is dead"
@@ -43,7 +43,7 @@ dead_check_and_partition() {
 	for shown in "$SITE" "$(site_of cc2)"; do
 		[ -z "$(data_from "$shown")" ] || wrong "$shown overrides the check's 503"
 	done
-	sim cc2 fault none >/dev/null
+	node_sim cc2 fault none >/dev/null
 	"$LAB" heal >/dev/null
 	for node in cc1 cc3; do node_exec "$node" systemctl start cmonha-ui.target; done
 	make_leader cc2
@@ -53,8 +53,8 @@ dead_check_and_partition() {
 cut_off_from_the_leader() {
 	node_exec cc3 nft "add table inet test; add chain inet test out { type filter hook output priority 0; };
 		add rule inet test out ip daddr $(node_address cc2) tcp dport 9501 meta skuid haproxy drop"
-	reported '^CMONHA WARNING.*cc3: the web UI does not reach the leader'
-	exits 1 cc3 cmonha-ui status
+	await_plugin '^CMONHA WARNING.*cc3: the web UI does not reach the leader'
+	node_exits 1 cc3 cmonha-ui status
 	node_exec cc3 nft delete table inet test
 	all_well
 }
@@ -63,8 +63,8 @@ gets_no_users() { [ "$(check_answer "$1" /ui)" = 503 ]; }
 leader_port_is_taken() {
 	node_exec cc1 systemctl stop cmonha-ui-leader.service
 	node_exec cc1 systemd-run -q --unit squatter --uid nobody python3 -m http.server --bind 127.0.0.1 10001
-	reported 'cc1: port 10001 is in use by'
-	reported 'cc1: cmonha-ui-leader.service is not running'
+	await_plugin 'cc1: port 10001 is in use by'
+	await_plugin 'cc1: cmonha-ui-leader.service is not running'
 	wait_until 1 gets_no_users cc1 || wrong "users are still sent to cc1"
 	node_exec cc1 sh -c 'systemctl stop squatter && systemctl start cmonha-ui-leader.service'
 	all_well
@@ -74,7 +74,7 @@ one_forward_is_dead() {
 	local node
 	with_keys 'forward = 81:443, 8082:8081/tcp'
 	shows cc2
-	reported '^CMONHA WARNING: cc2: users cannot be forwarded to this node: port 8081'
+	await_plugin '^CMONHA WARNING: cc2: users cannot be forwarded to this node: port 8081'
 	node_exec cc2 systemd-run -q --unit other python3 -m http.server 8081
 	for node in "${NODES[@]}"; do node_exec "$node" systemctl stop cmon-proxy; done
 	wait_until 5 node_exec client curl -sf -m 2 "http://$LAB_VIP:8082/" || wrong "the dead web UIs have ended the other forward"
@@ -86,7 +86,7 @@ one_forward_is_dead() {
 
 leader_without_its_ui() {
 	node_exec cc2 systemctl stop cmon-proxy
-	reported 'cc2: .*web interface does not'
+	await_plugin 'cc2: .*web interface does not'
 	! within 4 prints '^leader: none' cc1 cmonha-ui status --cluster || wrong "a change of the leader is invented"
 	shows cc2
 	node_exec cc2 systemctl start cmon-proxy
@@ -95,12 +95,12 @@ leader_without_its_ui() {
 
 majority() {
 	node_exec cc3 systemctl stop cmon
-	reported 'cc3: The controller refuses'
-	exits 69 cc2 cmonha-ui drain
+	await_plugin 'cc3: The controller refuses'
+	node_exits 69 cc2 cmonha-ui drain
 	said 'would lose the majority.*on cc3, run "systemctl start cmon" first'
-	exits 0 cc3 cmonha-ui drain
+	node_exits 0 cc3 cmonha-ui drain
 	node_exec cc2 systemctl stop cmon
-	reported '^CMONHA CRITICAL.*the majority is lost, since cmon on cc2 is stopped, cmon on cc3 is stopped: on cc2, cc3, run "systemctl start cmon"'
+	await_plugin '^CMONHA CRITICAL.*the majority is lost, since cmon on cc2 is stopped, cmon on cc3 is stopped: on cc2, cc3, run "systemctl start cmon"'
 	node_exec cc2 systemctl start cmon
 	node_exec cc3 systemctl start cmon
 	make_leader cc2
@@ -110,7 +110,7 @@ majority() {
 # cc3 is still drained.
 drained_node_reboots() {
 	"$LAB" shutdown cc3 >/dev/null
-	reported '^CMONHA OK.*cc3: is drained, and does not answer'
+	await_plugin '^CMONHA OK.*cc3: is drained, and does not answer'
 	"$LAB" boot cc3 >/dev/null
 	serves cc3
 	node_exec cc3 cmonha-ui undrain >/dev/null
@@ -132,20 +132,20 @@ connection_is_refused() {
 
 slow_reply() {
 	shows cc2
-	sim cc2 fault late-body >/dev/null
+	node_sim cc2 fault late-body >/dev/null
 	[ "$(data_from "$SITE")" = cc2 ] || wrong "a body that is 1.5 s late is lost"
-	sim cc2 fault none >/dev/null
+	node_sim cc2 fault none >/dev/null
 }
 
 pool() {
 	local node
-	for node in "${NODES[@]}"; do sim "$node" fault pool >/dev/null; done
+	for node in "${NODES[@]}"; do node_sim "$node" fault pool >/dev/null; done
 	for node in "${NODES[@]}"; do
 		shows "$node" "$(site_of "$node")"
 		for _ in $(seq 12); do [ "$(data_from "$(site_of "$node")")" = "$node" ] || wrong "the web UI of $node has left its controller"; done
 	done
 	all_well
-	for node in "${NODES[@]}"; do sim "$node" fault none >/dev/null; done
+	for node in "${NODES[@]}"; do node_sim "$node" fault none >/dev/null; done
 	make_leader cc2
 	all_well
 }

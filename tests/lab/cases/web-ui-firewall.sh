@@ -38,7 +38,7 @@ only_the_user_gets_in() {
 	new_login
 	others_stay_out
 	! opens "$USER_ADDRESS" "$SITE:81/" || wrong "port 81 is open without a rule"
-	exits 0 cc1 cmonha-ui verify
+	node_exits 0 cc1 cmonha-ui verify
 }
 
 failover() {

@@ -21,11 +21,11 @@ prepare() {
 	quietly "$LAB" fetch ufw firewalld
 	quietly "$LAB" install --parallel "${NODES[@]}"
 	on_all prepare_node
-	types 73 "${INIT#sudo } --vip $LAB_VIP/24"
+	dba_types 73 "${INIT#sudo } --vip $LAB_VIP/24"
 	said 'run this command with sudo'
-	types 0 "$INIT --vip $LAB_VIP/24" "$PASSWORD"
+	dba_types 0 "$INIT --vip $LAB_VIP/24" "$PASSWORD"
 	said 'without sudo'
-	types 0 'cmonhachk --version'
+	dba_types 0 'cmonhachk --version'
 }
 
 # failures "N N N": each node has counted that many failed logins since the last call.
@@ -39,34 +39,34 @@ failures() {
 
 refusals() {
 	note_states
-	types 69 'cmonha-ui apply --cluster' wrong
+	dba_types 69 'cmonha-ui apply --cluster' wrong
 	said '^cc1: cannot become root .*refused the password' 'no node was changed'
 	failures '1 0 0'
-	set_password cc2 other
-	set_password cc3 other
-	types 69 'cmonha-ui apply --cluster' "$PASSWORD"
+	set_dba_password cc2 other
+	set_dba_password cc3 other
+	dba_types 69 'cmonha-ui apply --cluster' "$PASSWORD"
 	said '^cc2: cannot become root .*refused the password' 'no node was changed'
 	failures '0 1 0'
-	on_all set_password "$PASSWORD"
+	on_all set_dba_password "$PASSWORD"
 	for node in "${NODES[@]}"; do is_as_noted "$node"; done
 }
 
 no_password() {
-	types 69 'cmonha-ui apply --cluster' ''
+	dba_types 69 'cmonha-ui apply --cluster' ''
 	said 'no password was typed'
-	types 75 'cmonha-ui apply --cluster' $'\003'
-	types 69 'setsid -w cmonha-ui apply --cluster'
+	dba_types 75 'cmonha-ui apply --cluster' $'\003'
+	dba_types 69 'setsid -w cmonha-ui apply --cluster'
 	said 'type it at a terminal'
 	failures '0 0 0'
 }
 
 other_host() {
 	printf 'Host cc2 %s\nHostName %s\n' "$(node_address cc2)" "$(node_address cc3)" | node_exec cc1 sh -c 'cat >/home/dba/.ssh/config'
-	set_password cc3 other
-	types 69 'cmonha-ui apply --cluster --skip cc3' "$PASSWORD"
+	set_dba_password cc3 other
+	dba_types 69 'cmonha-ui apply --cluster --skip cc3' "$PASSWORD"
 	said "^cc2: .*does not have this node's address"
 	failures '0 0 0'
-	set_password cc3 "$PASSWORD"
+	set_dba_password cc3 "$PASSWORD"
 	node_exec cc1 rm /home/dba/.ssh/config
 }
 
@@ -92,28 +92,28 @@ paste_rules() { sed -n "/run on $1:\$/,/^[^ ]/{ /^    /p }" "$LAB_RUN/said" | no
 firewalls() {
 	quietly close_ufw cc1
 	quietly close_firewalld cc2
-	types 0 'cmonha-ui apply --cluster --dry-run' "$PASSWORD"
+	dba_types 0 'cmonha-ui apply --cluster --dry-run' "$PASSWORD"
 	said '^cc1: ufw is active' '^cc2: firewalld is active' '^    sudo ufw prepend allow out' '^    #sudo ufw allow from YOUR_NETWORK'
 	never_said 'cc3: .* is active'
 	on_all paste_rules
-	types 0 'cmonha-ui apply --cluster' "$PASSWORD"
+	dba_types 0 'cmonha-ui apply --cluster' "$PASSWORD"
 	said '^verified: 3 nodes'
 	failures '0 0 0'
-	types 0 'sudo cmonha-ui verify' "$PASSWORD"
+	dba_types 0 'sudo cmonha-ui verify' "$PASSWORD"
 	for node in "${NODES[@]}"; do
-		exits 0 "$node" cmonha-ui verify
+		node_exits 0 "$node" cmonha-ui verify
 		! node_exec "$node" journalctl | grep -F "$PASSWORD" || wrong "the journal of $node has the password"
 	done
-	types 0 'cmonha-ui status --cluster'
+	dba_types 0 'cmonha-ui status --cluster'
 	shows "$(leader)"
 	move_address
 	shows "$(leader)"
 }
 
 unreachable_address() {
-	types 0 "$INIT --vip 10.0.1.200/24" "$PASSWORD"
+	dba_types 0 "$INIT --vip 10.0.1.200/24" "$PASSWORD"
 	said 'Kept the existing'
-	types 0 'cmonha-ui apply --cluster' "$PASSWORD"
+	dba_types 0 'cmonha-ui apply --cluster' "$PASSWORD"
 	said '^applied: 3 nodes' 'gets no page through the virtual IP: https://10.0.1.200/'
 	never_said verified
 	prints '10.0.1.200 is outside the subnets' "$(vip_holders 10.0.1.200)" cmonha-ui verify || wrong "the holder has no doubt"
@@ -121,7 +121,7 @@ unreachable_address() {
 
 # The command starts the agent on this host twice.
 undone() {
-	types 0 'cmonha-ui rollback --cluster' "$PASSWORD"
+	dba_types 0 'cmonha-ui rollback --cluster' "$PASSWORD"
 	said "^verified: 3 nodes .* has the virtual IP $LAB_VIP"
 	failures '0 0 0'
 }

@@ -4,8 +4,8 @@
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
-every_controller() { for node in "${NODES[@]}"; do quietly sim "$node" "$@"; done; }
-failed_logins() { for node in "${NODES[@]}"; do sim "$node" status; done | jq -s 'map(.counters.failed_logins) | add'; }
+every_controller() { for node in "${NODES[@]}"; do quietly node_sim "$node" "$@"; done; }
+failed_logins() { for node in "${NODES[@]}"; do node_sim "$node" status; done | jq -s 'map(.counters.failed_logins) | add'; }
 ui_reaches_leader() { node_exec "$1" curl -sf -m 3 http://127.0.0.1:9201/reaches-leader; }
 # Unlike `shows`, this never logs in again.
 gets() { [ "$(data_from "$SITE" -m 30)" = "$1" ]; }
@@ -30,7 +30,7 @@ first_applied_with() {
 	# verify judges the moment, and the first ping through the leader port takes as long as any reply.
 	wait_until 10 on_all ui_reaches_leader || wrong "not every web UI reaches the leader: $(plugin)"
 	all_well
-	exits 0 cc1 cmonha-ui verify
+	node_exits 0 cc1 cmonha-ui verify
 	said '^verify: OK' 's9s agrees that cc2 leads'
 }
 
@@ -48,7 +48,7 @@ as_documented() {
 	have_habits
 	shows cc2
 	all_well
-	exits 0 cc1 cmonha-ui verify
+	node_exits 0 cc1 cmonha-ui verify
 	said 'controller of cc2: CMON HA, role "CmonControllerLeader" by ping'
 	stays_logged_in
 }

@@ -34,7 +34,7 @@ taken_back() {
 	node_exec client ip address add "$STRANGER/24" dev eth1
 	within 40 stranger_tries is_impaired "$active" 'has taken the virtual IP back' || wrong "no handover was taken back"
 	! within 25 stranger_tries holder_is_not "$active" || wrong "the virtual IP has moved again"
-	works || wrong "the user is not served"
+	user_works || wrong "the user is not served"
 	node_exec client ip address delete "$STRANGER/24" dev eth1
 	repair
 }

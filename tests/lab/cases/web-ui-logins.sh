@@ -136,13 +136,13 @@ logout_misses_a_node() {
 
 in_a_pool() {
 	local node
-	for node in "${NODES[@]}"; do sim "$node" fault pool >/dev/null; done
+	for node in "${NODES[@]}"; do node_sim "$node" fault pool >/dev/null; done
 	for node in "${NODES[@]}"; do shows "$node" "$(site_of "$node")"; done
 	all_up
 	shared
 	restart_ui "$(cookie cmonha.node)"
 	for _ in 1 2 3 4; do gets '200 [0-2]' /single/v2/clusters -d "$DATA"; done
-	for node in "${NODES[@]}"; do sim "$node" fault none >/dev/null; done
+	for node in "${NODES[@]}"; do node_sim "$node" fault none >/dev/null; done
 	make_leader cc2
 	with_keys
 	all_well

@@ -32,7 +32,7 @@ upgrade() {
 }
 
 is_verified() {
-	exits 0 cc1 cmonha-ui verify
+	node_exits 0 cc1 cmonha-ui verify
 	node_exec cc1 systemctl start cmonha-ui-inspect.service
 	node_exec cc1 test -e /var/lib/cmonha-ui/controller-moved || wrong "the inspection does not record the port"
 }

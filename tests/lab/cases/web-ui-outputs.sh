@@ -31,7 +31,7 @@ installation() {
 	quietly readme_install "$PACKAGE"
 	make_leader cc3
 	quietly readme_set_up cc1
-	exits 0 cc1 cmonha-ui status --cluster
+	node_exits 0 cc1 cmonha-ui status --cluster
 	shows cc3
 	all_well
 }

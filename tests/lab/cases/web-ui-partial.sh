@@ -39,8 +39,8 @@ holder_yields() {
 	repair
 }
 
-works_steadily() { for _ in $(seq 40); do works && sleep 0.1 || return 1; done; }
-announces() { node_exec client ip neighbour replace "$LAB_VIP" lladdr 02:00:00:00:00:01 nud reachable dev eth1 && sleep 2.5 && works; }
+works_steadily() { for _ in $(seq 40); do user_works && sleep 0.1 || return 1; done; }
+announces() { node_exec client ip neighbour replace "$LAB_VIP" lladdr 02:00:00:00:00:01 nud reachable dev eth1 && sleep 2.5 && user_works; }
 
 isolated_holder() {
 	local active
@@ -50,7 +50,7 @@ isolated_holder() {
 	"$LAB" partition "$active|$(node_names | grep -vx "$active" | xargs)" >/dev/null
 	relieved node_exec "$active" test -e /run/keepalived-cmonha-ui/muted.conf
 	within 8 works_steadily || wrong "the isolated node still takes users"
-	exits 0 "$active" systemctl is-active cmonha-ui-active.target
+	node_exits 0 "$active" systemctl is-active cmonha-ui-active.target
 	"$LAB" heal >/dev/null
 	all_well
 	announces || wrong "the holder does not announce the virtual IP again"
@@ -99,8 +99,8 @@ shared_fault() {
 	new_login
 	on_all rule input 'ip saddr 127.92.1.1 drop'
 	! within 40 holder_is_not "$active" || wrong "the virtual IP has moved"
-	reported 'firewall, also over loopback for the probes from 127.92.1.1'
-	works || wrong "the user is not served"
+	await_plugin 'firewall, also over loopback for the probes from 127.92.1.1'
+	user_works || wrong "the user is not served"
 	repair
 	! within 12 holder_is_not "$active" || wrong "the virtual IP has moved after the repair"
 }

@@ -28,10 +28,10 @@ pin_all() {
 
 # A request of s9s always gets a new connection.
 slow_handshake() {
-	sim cc3 habit handshake-delay=4000 >/dev/null
+	node_sim cc3 habit handshake-delay=4000 >/dev/null
 	prints CmonControllerLeader cc1 curl -sk -m 8 -A s9s-tools/1.0 'https://127.0.0.1:10001/v2/controller?operation=ping' ||
 		wrong "the relay gives up on a handshake of 4 s"
-	sim cc3 habit reset >/dev/null
+	node_sim cc3 habit reset >/dev/null
 }
 
 expired_certificate() {
@@ -51,7 +51,7 @@ man_in_the_middle() {
 	# The connections that are kept have been verified.
 	node_exec cc1 systemctl restart cmonha-ui-leader.service
 	! log_in "$(site_of cc1)" -m 2 || wrong "the login has succeeded"
-	reported 'cc1: the web UI does not reach the leader'
+	await_plugin 'cc1: the web UI does not reach the leader'
 	"$LAB" logs cc1 -q -u cmonha-ui-pinned.service | grep -q 'cc2: its key does not match its pin' || wrong "the reason is not logged"
 	! node_exec cc3 grep -a . /run/overheard || wrong "the man in the middle has got a request"
 	node_exec cc1 nft delete table ip test
@@ -62,7 +62,7 @@ man_in_the_middle() {
 another_key_leads() {
 	node_exec cc3 sh -c "rm $KEYS/cert.pem $KEYS/key.pem; systemctl restart cmon"
 	make_leader cc3
-	reported '^CMONHA CRITICAL.*cmon on cc3 is not usable .wrong-pin.'
+	await_plugin '^CMONHA CRITICAL.*cmon on cc3 is not usable .wrong-pin.'
 	# For a moment the former leader is still used.
 	wait_until 3 prints '^(000|503)$' cc1 curl -sk -m 2 -o /dev/null -w '%{http_code}' https://127.0.0.1:10001/v2/controller -d '{"operation":"ping"}' ||
 		wrong "the leader port still leads to a controller"

@@ -19,7 +19,7 @@ avoided_until_an_apply() {
 	within 60 is_avoided || wrong "the check of cc1 still attracts users: $(plugin)"
 	wait_until 5 new_user_has_data || wrong "a new user gets no data"
 	node_exec cc1 grep -q 127.0.0.1:9501 "$YAML" || wrong "the edit was undone without an apply"
-	exits 0 cc1 cmonha-ui apply
+	node_exits 0 cc1 cmonha-ui apply
 	all_well
 }
 
@@ -57,7 +57,7 @@ failing_follow_rests() {
 		[Service]
 		ExecStartPre=/bin/sh -c 'echo >>/run/cmonha-ui/starts; sleep 2; exit 1'
 	END
-	reported '^CMONHA WARNING: cc1: cmonha-ui-follow.service has failed'
+	await_plugin '^CMONHA WARNING: cc1: cmonha-ui-follow.service has failed'
 	for _ in 1 2 3; do node_exec cc1 systemctl start cmonha-ui-inspect.service; done
 	plugin_has 'cmonha-ui-follow.service has failed' || wrong "the failure is no longer reported: $(plugin)"
 	prints '^1$' cc1 grep -c '' /run/cmonha-ui/starts || wrong "the unit was started again"
@@ -80,11 +80,11 @@ holder_fails_during_drain() {
 	node_exec "$node" pkill -STOP -F /run/drain.pid
 	rule "$node" input 'iifname eth1 tcp dport { 81, 443 } drop'
 	relieved holder_is_not "$node"
-	sim cc2 finish-jobs >/dev/null
+	node_sim cc2 finish-jobs >/dev/null
 	node_exec "$node" pkill -CONT -F /run/drain.pid
 	wait "$drain" || wrong "the drain fails: $(cat "$LAB_RUN/drain")"
 	grep -q "^the virtual IP is on $(holder)" "$LAB_RUN/drain" || wrong "the drain says: $(cat "$LAB_RUN/drain")"
-	exits 0 "$node" cmonha-ui undrain
+	node_exits 0 "$node" cmonha-ui undrain
 	repair
 }
 
@@ -104,7 +104,7 @@ started_during_upgrade() {
 		esac
 		exec /usr/sbin/haproxy "$@"
 	END
-	exits 0 cc3 cmonha-ui apply --upgrade
+	node_exits 0 cc3 cmonha-ui apply --upgrade
 	said 'cmonha-ui-haproxy.service has loaded other files meanwhile'
 	node_exec cc3 sh -ec "rm -r /usr/local/sbin/haproxy $unit; systemctl daemon-reload"
 	wait_until 5 node_exec cc3 sh -c '! ss -Hltn sport = 8099 | grep -q .' || wrong "HAProxy runs the earlier file"
@@ -115,10 +115,10 @@ started_during_upgrade() {
 removed_while_stopped() {
 	node_exec cc3 sh -ec "sed '/^follow/s/yes/no/; /^shared_login/d' /etc/cmonha-ui/cluster.conf >/run/plain.conf
 		cmonha-ui apply --config /run/plain.conf; $STOP" >/dev/null
-	exits 3 cc3 systemctl is-active cmonha-ui-leader.service
-	exits 0 cc3 systemctl is-active cmonha-ui-follow.path
-	exits 0 cc3 cmonha-ui remove
-	exits 3 cc3 systemctl is-active cmonha-ui-follow.path
+	node_exits 3 cc3 systemctl is-active cmonha-ui-leader.service
+	node_exits 0 cc3 systemctl is-active cmonha-ui-follow.path
+	node_exits 0 cc3 cmonha-ui remove
+	node_exits 3 cc3 systemctl is-active cmonha-ui-follow.path
 	apply_on cc3 "$LAB_RUN/cluster.conf" >/dev/null
 	all_well
 }

@@ -59,7 +59,7 @@ installation() {
 
 certificate() {
 	local password
-	for node in cc2 cc3; do exits 0 "$node" cmonha-ui verify; done
+	for node in cc2 cc3; do node_exits 0 "$node" cmonha-ui verify; done
 	node_exec cc3 openssl x509 -in /etc/cmonha-ui/certificate.pem >"$LAB_RUN/authority.pem"
 	password=$(node_exec cc1 sed -n 's/^stats //p' /etc/cmonha-ui/stats.passwords)
 	move_address

@@ -16,7 +16,7 @@ with_rpc_address() {
 # Sets $active. The leader and the users' web UI are on cc1, so only the active node can end their requests.
 prepare() {
 	# A drain would wait for the jobs whose clients have left.
-	sim cc1 finish-jobs >/dev/null
+	node_sim cc1 finish-jobs >/dev/null
 	all_well
 	holder_is_not cc1 || move_address
 	wait_until 5 holder_is_not cc1 || wrong "cc1 keeps the virtual IP"
@@ -90,7 +90,7 @@ keepalived_alone() {
 	BROWSER_ON=cc1 shows cc1 "$(proxy_of "$active")"
 	BROWSER_ON=cc1 begin own-address curl "$(proxy_of "$active")/single"
 	node_exec "$active" systemctl restart cmonha-ui-keepalived
-	sim cc1 finish-jobs >/dev/null
+	node_sim cc1 finish-jobs >/dev/null
 	wait
 	grep -q '^status 200' "$LAB_RUN/own-address" || wrong "the client has got: $(cat "$LAB_RUN/own-address")"
 }
@@ -98,7 +98,7 @@ keepalived_alone() {
 at_removal() {
 	prepare
 	tells remove cmonha-ui remove
-	exits 0 "$active" cmonha-ui apply
+	node_exits 0 "$active" cmonha-ui apply
 	all_well
 }
 

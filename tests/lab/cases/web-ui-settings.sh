@@ -35,7 +35,7 @@ no_start() {
 host_name() {
 	node_exec cc1 sh -c "echo '$(node_address cc1) first.lab.test' >>/etc/hosts"
 	change_url cc1 127.0.0.1:10001 first.lab.test:9501
-	reported '^CMONHA WARNING: cc1: the web UI does not follow the leader \(it uses the controller at first.lab.test:9501'
+	await_plugin '^CMONHA WARNING: cc1: the web UI does not follow the leader \(it uses the controller at first.lab.test:9501'
 	node_exec cc1 cmonha-ui apply >/dev/null
 	shows cc2 "$(site_of cc1)"
 	all_well
@@ -44,7 +44,7 @@ host_name() {
 failed_change() {
 	node_exec cc1 sh -c 'sed -i "s/^follow = yes/follow = no/" /etc/cmonha-ui/cluster.conf; echo "listen bad" >/run/bad; echo " bind 192.0.2.1:1" >>/run/bad
 		cat /usr/share/cmonha-ui/templates/haproxy.cfg /run/bad >/etc/cmonha-ui/templates/haproxy.cfg'
-	exits 69 cc1 cmonha-ui apply
+	node_exits 69 cc1 cmonha-ui apply
 	has_url cc1 127.0.0.1:10001 || wrong "the rollback has left the web UI with its own controller"
 	shows cc2 "$(site_of cc1)"
 	node_exec cc1 rm /etc/cmonha-ui/templates/haproxy.cfg
@@ -58,7 +58,7 @@ other_ports() {
 	all_well
 	for node in "${NODES[@]}"; do set_yaml "$node" port ' 19051'; done
 	wait_until 5 prints 19051 cc1 ss -Hltn
-	exits 78 cc1 cmonha-ui apply
+	node_exits 78 cc1 cmonha-ui apply
 	said 'listens on port 19051, to which no forward leads: write "forward = 81:19051"'
 	with_keys 'forward = 81:19051'
 	shows cc2
@@ -83,7 +83,7 @@ lets_encrypt() {
 	shows cc2 "https://$NAME" --resolve "$NAME:443:$LAB_VIP"
 	! node_exec client curl -sk -m 2 "$(site_of cc1)" >/dev/null || wrong "the web UI answers without its name"
 	all_well
-	exits 0 cc1 cmonha-ui verify
+	node_exits 0 cc1 cmonha-ui verify
 	# ccmgr's reload needs the name too, and so does the check without follow.
 	sed -i 's/^follow = yes/follow = no/' "$LAB_RUN/cluster.conf"
 	apply_at_once "$LAB_RUN/cluster.conf" >/dev/null 2>&1
@@ -130,18 +130,18 @@ several_controllers() {
 purged() {
 	local node
 	for node in cc3 cc1; do
-		exits 0 "$node" apt-get purge -y -q cmonha-ui
+		node_exits 0 "$node" apt-get purge -y -q cmonha-ui
 		! grep -q 'this node is the leader' "$LAB_RUN/said" || wrong "$node is taken for the leader"
 		! has_url "$node" 127.0.0.1:10001 || wrong "$node still uses the leader port"
 		shows cc2
 	done
 	has_url cc3 127.0.0.1:9501 && has_url cc3 "$LAB_NET.10:9501" && has_url cc1 first.lab.test:9501 || wrong "a URL is not as it was"
-	exits 0 cc2 apt-get purge -y -q cmonha-ui
+	node_exits 0 cc2 apt-get purge -y -q cmonha-ui
 	shows cc2 "$(site_of cc2)"
 }
 
 leader_is_removed() {
-	exits 0 cc2 cmonha-ui remove
+	node_exits 0 cc2 cmonha-ui remove
 	said 'this node is the leader, and the others \(cc1, cc3\) cannot find it'
 	shows cc2 "$(site_of cc2)"
 	node_exec cc2 cmonha-ui apply >/dev/null

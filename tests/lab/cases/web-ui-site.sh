@@ -106,7 +106,7 @@ uses_own_address() {
 
 wrong_length() {
 	node_exec cc1 sed -i 's,^vip = .*,&/24,' /etc/cmonha-ui/cluster.conf
-	exits 0 cc1 cmonha-ui apply --cluster
+	node_exits 0 cc1 cmonha-ui apply --cluster
 	said 'that length is ignored'
 	uses_own_address
 	on_all renumber 16 15
@@ -134,9 +134,9 @@ bad_update() {
 	not_played 'has not recovered.*cc3: users cannot be forwarded' "$PATCHING cmonha_ui_patch_timeout=8"
 	[ "$(stopped_web_uis)" = cc3 ] || wrong "the update has stopped the web UIs of $(stopped_web_uis)"
 	shows cc1
-	exits 1 cc2 cmonha-ui verify
+	node_exits 1 cc2 cmonha-ui verify
 	said '^warning: cc3: users cannot be forwarded to this node'
-	exits 0 cc1 cmonha-ui apply --cluster
+	node_exits 0 cc1 cmonha-ui apply --cluster
 	on_all node_exec rm /etc/apt/apt.conf.d/fault
 	node_exec cc3 systemctl start cmon-proxy
 }

@@ -8,7 +8,7 @@ EXAMPLES=(leader-job.timer active-webhook.service)
 waits_for_no_other_card() {
 	local unit
 	for unit in haproxy leader keepalived watch; do
-		exits 0 cc1 systemctl list-dependencies --after --all --plain "cmonha-ui-$unit.service"
+		node_exits 0 cc1 systemctl list-dependencies --after --all --plain "cmonha-ui-$unit.service"
 		said ' network.target$'
 		! grep -E ' (network-online.target|remote-fs.target|xinetd.service)$' "$LAB_RUN/said" || wrong "cmonha-ui-$unit waits for that unit"
 	done
@@ -68,7 +68,7 @@ stops_nothing() {
 		node_exec "$1" sh -c "systemctl $command"
 		running "$1" | comm -13 - "$LAB_RUN/before" | grep . && wrong "systemctl $command has stopped these units"
 	done
-	works || wrong "the user is not served"
+	user_works || wrong "the user is not served"
 }
 isolates_multi_user() {
 	prepare_active_node "$(holder)"
@@ -107,8 +107,8 @@ mount_of_var_tmp_stops() {
 	wait_until 5 all_run "$node" cmonha-ui-s9s.service || wrong "the helper for s9s does not run"
 	survives_mounts "$node"
 	node_exec "$node" sh -ec 'systemctl start cmonha-ui-watch; cd /run/systemd/system; rm var-tmp.mount srv-tmp.mount; rmdir /srv/tmp; systemctl daemon-reload'
-	exits 0 "$node" systemctl reload cmonha-ui-haproxy
-	works || wrong "the user is not served"
+	node_exits 0 "$node" systemctl reload cmonha-ui-haproxy
+	user_works || wrong "the user is not served"
 }
 
 runs_nothing() { ! running "$1" | grep .; }
@@ -116,7 +116,7 @@ runs_nothing() { ! running "$1" | grep .; }
 enters_mode() {
 	local node
 	node=$(holder)
-	exits 0 "$node" systemctl isolate "$1.target"
+	node_exits 0 "$node" systemctl isolate "$1.target"
 	wait_until 10 runs_nothing "$node" || wrong "these still run: $(running "$node")"
 	wait_until 5 holder_is_not "$node" || wrong "the virtual IP is on: $(vip_holders | xargs)"
 	all_run "$node" "$1.target" "$1.service" || wrong "the $1 mode has been cancelled"

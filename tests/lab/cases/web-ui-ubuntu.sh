@@ -31,29 +31,29 @@ installation() {
 	quietly readme_install "$PACKAGE"
 	make_leader cc2
 	example_in README.md Install 'cmonha-ui init' | node_exec cc1 sh -c 'cat >/opt/readme'
-	types 0 'bash -e /opt/readme' "$PASSWORD" "$PASSWORD" "$PASSWORD"
+	dba_types 0 'bash -e /opt/readme' "$PASSWORD" "$PASSWORD" "$PASSWORD"
 	said '^verified: 3 nodes' '^verify: OK'
 	shows cc2
 	all_well
 }
 
 refusals() {
-	types 69 'cmonha-ui apply --cluster' wrong
+	dba_types 69 'cmonha-ui apply --cluster' wrong
 	said '^cc1: cannot become root .*refused the password'
-	exits 0 cc2 gpasswd --delete dba sudo
-	types 69 'cmonha-ui apply --cluster' "$PASSWORD"
+	node_exits 0 cc2 gpasswd --delete dba sudo
+	dba_types 69 'cmonha-ui apply --cluster' "$PASSWORD"
 	said '^cc2: cannot become root .*let sudo run "/usr/sbin/cmonha-ui hook cluster-agent"'
 	node_exec cc2 sh -c 'cat >/etc/sudoers.d/dba' <<<'dba ALL = (root) NOPASSWD: /usr/sbin/cmonha-ui hook cluster-agent'
-	types 0 'cmonha-ui apply --cluster' "$PASSWORD"
+	dba_types 0 'cmonha-ui apply --cluster' "$PASSWORD"
 }
 
 package_scripts() {
 	local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -y -q)
-	exits 0 cc3 "${apt[@]}" install --reinstall "/root/${PACKAGE##*/}"
+	node_exits 0 cc3 "${apt[@]}" install --reinstall "/root/${PACKAGE##*/}"
 	all_well
-	exits 0 cc3 "${apt[@]}" purge cmonha-ui
-	exits 1 cc3 test -e /var/lib/cmonha-ui
-	exits 1 cc3 grep cmonhachk /etc/services
+	node_exits 0 cc3 "${apt[@]}" purge cmonha-ui
+	node_exits 1 cc3 test -e /var/lib/cmonha-ui
+	node_exits 1 cc3 grep cmonhachk /etc/services
 	shows cc2
 }
 

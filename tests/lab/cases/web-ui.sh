@@ -37,8 +37,8 @@ site_of() { echo "https://$(node_address "$1")"; }
 
 plugin() { node_exec "${ASKED:-cc1}" cmonha-ui status --cluster --monitoring || true; }
 plugin_has() { plugin | grep -qE -- "$1"; }
-reported() { wait_until 8 plugin_has "$1" || wrong "no \"$1\" in: $(plugin)"; }
-all_well() { reported '^CMONHA OK'; }
+await_plugin() { wait_until 8 plugin_has "$1" || wrong "no \"$1\" in: $(plugin)"; }
+all_well() { await_plugin '^CMONHA OK'; }
 
 move_address() {
 	local active

@@ -248,7 +248,7 @@ freeze_group() {
 cmd_lead() {
 	local node=${1:-} answer
 	check_node "$node"
-	answer=$(sim "$node" lead) || die "$node: $answer"
+	answer=$(node_sim "$node" lead) || die "$node: $answer"
 	printf 'at %s\n' "$(elected_at "$node")"
 }
 
