@@ -15,7 +15,7 @@ is_image(const struct machine *machine)
 	return !machine_at(machine->root).services;
 }
 
-/* The text may be invalid UTF-8 here; format_line() repairs that. */
+/* The text may be invalid UTF-8 here; audit_format_line() repairs that. */
 static void
 set_text(json_t *object, const char *name, const char *text)
 {
@@ -37,10 +37,11 @@ set_numbers(json_t *object, const struct audit_entry *entry)
  * that such text can neither add a member nor begin another line. The settings come
  * last, because only their values can be so long that a collector cuts the line.
  */
-static void
-format_line(const struct audit_entry *entry, struct text *line)
+char *
+audit_format_line(const struct audit_entry *entry)
 {
 	json_auto_t *object = json_object();
+	AUTO(text) printed = {0};
 
 	set_text(object, "kind", entry->kind);
 	set_text(object, "node", entry->self ? entry->self->name : NULL);
@@ -53,19 +54,18 @@ format_line(const struct audit_entry *entry, struct text *line)
 		json_object_set_new(
 		    object, "settings", json_deep_copy(entry->settings));
 	members_make_printable(object);
-	members_print(line, object, JSON_COMPACT);
+	members_print(&printed, object, JSON_COMPACT);
+	return copy_first_line(printed.data);
 }
 
 void
 audit_log(const struct machine *machine, const struct audit_entry *entry)
 {
-	AUTO(text) printed = {0};
 	AUTO_FREE char *line = NULL;
 
 	if (is_image(machine))
 		return;
-	format_line(entry, &printed);
-	line = copy_first_line(printed.data);
+	line = audit_format_line(entry);
 	if (log_send(TAG, entry->is_error ? LOG_ERR : LOG_NOTICE, line) < 0)
 		log_warnx("warning: this change is missing from syslog (" LOG_SOCKET
 			  ": %s): %s",

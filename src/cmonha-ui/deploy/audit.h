@@ -31,6 +31,9 @@ struct audit_entry {
 	bool is_error;       /* the line gets the priority err instead of notice */
 };
 
+/* Returns the line for this entry, without a line break. The caller frees it. */
+char *audit_format_line(const struct audit_entry *entry);
+
 /*
  * Sends the entry to syslog, with the user who has started this command as its author.
  * It never waits. If syslog does not take the line, a warning shows it instead.

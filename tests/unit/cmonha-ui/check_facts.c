@@ -72,6 +72,21 @@ TEST(xinetd_where_it_is_not_used)
 	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), FACTS_FAILED);
 }
 
+/* Without nft, port 81 would serve hosts that the firewall keeps from port 443. */
+TEST(only_an_administrator_ends_the_redirect_at_port_81)
+{
+	scratch_put("root" HAPROXY_CFG,
+	    "frontend ui\n\thttp-request set-var(txn.to_443) bool(true)\n", 0644);
+	parse(PLANNED_CLUSTER PLANNED_NODES);
+	ck_assert_int_eq(gather("cc1", FOR_REFRESH), FACTS_DONE);
+	ck_assert(!facts.has_nft);
+	ck_assert(facts.redirects_81);
+	ck_assert_int_eq(gather("cc1", FOR_REPORT), FACTS_DONE);
+	ck_assert(facts.redirects_81);
+	ck_assert_int_eq(gather("cc1", FOR_APPLY), FACTS_DONE);
+	ck_assert(!facts.redirects_81);
+}
+
 TEST(passwords_are_made)
 {
 	char admin[PASSWORD_MAX + 1];

@@ -1,5 +1,6 @@
 #include <signal.h>
 #include <stddef.h>
+#include <sys/param.h>
 
 #include "cluster/keys.h"
 #include "parsed.h"
@@ -50,7 +51,7 @@ TEST_EACH(range, (int)RANGES)
 	const struct key *key = key_find(ranges[_i].section, ranges[_i].name);
 	const char *unit = ranges[_i].unit;
 	int low = ranges[_i].low, high = ranges[_i].high;
-	int most = *unit ? 3600000 : high <= 255 ? 255 : 65535;
+	int most = *unit ? MAX(high, 3600000) : high <= 255 ? 255 : 65535;
 	char buffer[KEY_REASON_MAX], wanted[KEY_REASON_MAX];
 	int *field;
 
@@ -76,6 +77,19 @@ TEST_EACH(range, (int)RANGES)
 		/* For a file that is in force. */
 		ck_assert_int_eq(*field, outside && outside <= most ? outside : before);
 	}
+}
+
+TEST(the_row_decides_how_long_a_duration_may_be)
+{
+	struct key key = *key_find(SECTION_UI, "request_timeout");
+	char buffer[KEY_REASON_MAX];
+
+	key.high = 86400000;
+	ck_assert_ptr_null(key_set(&key, "3h", parsed_cluster, buffer));
+	ck_assert_int_eq(parsed_cluster->request_timeout, 10800000);
+	ck_assert_ptr_null(key_set(&key, "1d", parsed_cluster, buffer));
+	ck_assert_ptr_nonnull(key_set(&key, "1d 1ms", parsed_cluster, buffer));
+	ck_assert_int_eq(parsed_cluster->request_timeout, 86400000);
 }
 
 TEST(ranges_are_complete)

@@ -128,6 +128,14 @@ TEST(the_link_is_the_url_that_the_nodes_report)
 	    "<li><a href=\"/haproxy\">");
 }
 
+TEST(a_reported_url_that_would_run_a_script_is_no_link)
+{
+	reported_all_is_well();
+	reports(0, "'service':{'url':'javascript:alert(1)'}");
+	overview_has("<a href=\"/haproxy\">");
+	page_lacks("href=\"javascript:");
+}
+
 TEST(leader)
 {
 	reported_all_is_well();

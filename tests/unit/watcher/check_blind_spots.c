@@ -236,3 +236,18 @@ TEST(hung_command_hides_nothing_for_long)
 	facts.starts_inspection = true;
 	expect_warning_after(300 + 60, "unknown", "cmonha-ui-inspect.service");
 }
+
+/* Together the commands have held the lock for longer than the limit of one pause. */
+TEST(each_command_gets_a_whole_pause)
+{
+	for (int i = 0; i < 3; i++) {
+		int lock = take_lock();
+
+		facts.lacks_vrrp_state = true;
+		pass(BLIND_SPOT_LOCK_SECONDS - 10);
+		expect_nothing();
+		close(lock);
+		facts.lacks_vrrp_state = false;
+		pass(1);
+	}
+}
