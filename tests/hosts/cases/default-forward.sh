@@ -3,6 +3,8 @@
 # shellcheck source=../functions.sh
 . "$repository/tests/hosts/functions.sh"
 
+APPLIED=/var/lib/cmonha-ui/cluster.conf
+
 serves() { host exec cc1 curl -sfk -m 20 https://10.0.0.101:81/; }
 
 HOSTS_ELECTIONS=no host up cc1
@@ -12,7 +14,7 @@ exits 0 cc1 cmonha-ui apply
 eventually "the node serves" serves
 
 label="the upgrade"
-exits 0 cc1 sh -ec "cd /etc/cmonha-ui/generations/current; sed -i '/^forward = /d' $CONF cluster.conf; sed -i '1c 0.17.0' about"
+exits 0 cc1 sh -ec "cd /etc/cmonha-ui/generations/current; sed -i '/^forward = /d' $CONF $APPLIED cluster.conf; sed -i '1c 0.17.0' about"
 exits 0 cc1 cmonha-ui hook installed
 exits 1 cc1 grep -x 0.17.0 /etc/cmonha-ui/generations/current/about
 exits 0 cc1 grep -x 'forward = 81:80' /var/lib/cmonha-ui/defaults.conf
@@ -27,5 +29,5 @@ exits 0 cc1 cmonha-ui apply
 
 label="a rollback finds the kept value again"
 exits 0 cc1 cmonha-ui rollback 1
-exits 1 cc1 grep '^forward' /var/lib/cmonha-ui/cluster.conf
+exits 1 cc1 grep '^forward' $APPLIED
 eventually "the node serves" serves
