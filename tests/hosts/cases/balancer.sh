@@ -14,6 +14,8 @@ answers_plain_http() {
 	for header in 'Accept: text/html' 'X-Forwarded-Proto: http' 'X-Forwarded-Proto: http, https' 'Forwarded: proto=http'; do
 		eventually "plain HTTP with \"$header\" is sent to HTTPS" plain 302 "$header"
 	done
+	exits 0 client curl -s -m 20 --http1.0 -H Host: -w '%{http_code} %{redirect_url}' 'http://10.0.0.101:81/a?b=c'
+	says out '302 https://10.0.0.101:81/a?b=c'
 	for header in 'X-Forwarded-Proto: https' 'X-Forwarded-Proto: HTTPS, http' 'Forwarded: for=192.0.2.7;proto=https'; do
 		is "plain HTTP with \"$header\" is not redirected" plain 400 "$header"
 		says out 'Set it to speak HTTPS'

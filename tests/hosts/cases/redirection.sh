@@ -71,7 +71,7 @@ for scheme in https http; do
 		says out "'redirect_81 = no'"
 	done
 done
-is "a write request is redirected too" is_sent "https://$VIP/single/v2/jobs" "https://$VIP:81/single/v2/jobs" --http2 -d '{}'
+is "a write request is redirected too" is_sent "https://$VIP/single/v2/jobs" "https://$VIP:81/single/v2/jobs" --http2 -A Mozilla/5.0 -d '{}'
 is "so is a request without a host" is_sent "https://$VIP/" "https://$VIP:81/" --http1.0 --no-alpn -H Host:
 is "a user cannot pass for a node" is_sent "https://$VIP/" "https://$VIP:81/" -H 'X-Forwarded-For: 10.0.0.101' -H 'X-Cmonha-Witness: 1'
 for node in $NODES; do is "$node is served" is_served "$node" "$VIP"; done
