@@ -53,18 +53,20 @@ has_exited 1
 silent out
 says err "firewalld would refuse your rules without"
 
-# shellcheck disable=SC2016 # for the package script
-REMOVE='entry=$(find_named_port); printf "ssh 22/tcp" >site/etc/services; restore_named_port "$entry"'
+# The stand-in for the tool says how it is called. The lab's case remove.sh runs the real hook.
+mkdir bin && printf '#!/bin/sh\necho "$*"\n' >bin/cmonha-ui && chmod +x bin/cmonha-ui
 for rule in 'tcp dport cmonhachk accept' 'tcp dport { ssh,cmonhachk } accept' '-A INPUT -p tcp --dport cmonhachk -j ACCEPT'; do
 	new_site etc/nftables.conf "$rule"
-	calls "$REMOVE"
+	PATH=$here/bin:$PATH calls release_port_name
 	has_exited 0
-	is "the port keeps its name" grep -q '^cmonhachk 9202/tcp' site/etc/services
+	silent out
+	says err 'a firewall rule refers to the port cmonhachk'
 done
 new_site etc/nftables.conf 'tcp dport 9202 accept # for cmonhachk'
-calls "$REMOVE"
+PATH=$here/bin:$PATH calls release_port_name
 has_exited 0
-lacks site/etc/services cmonhachk
+says out 'hook release-port-name'
+silent err
 
 new_site etc/iptables/rules.v4 '-A OUTPUT -m owner --uid-owner cmonha-ui -j ACCEPT'
 calls rules_name_account

@@ -72,11 +72,17 @@ int apply_differences(const struct machine *machine, const struct plan *plan,
  * Stops the services, deletes the generated files, and restores those that were saved.
  * The administrator's files, the passwords, the history and the records of s9s logins
  * stay until a purge. What cannot be removed is left after a message, and all else is
- * removed. APPLY_INCOMPLETE if a service or a file is left, which the line in
- * /etc/services is not.
+ * removed. APPLY_INCOMPLETE if a service or a file is left.
  * Unless it is NULL, `is_web_ui_restored` tells whether the web UI is known to do
  * without the leader port.
  */
 enum apply_result apply_remove(const struct machine *machine, bool *is_web_ui_restored);
+
+/*
+ * apply_remove() leaves the line in /etc/services, because a firewall refuses all its
+ * rules if one names an unknown port. The package's scripts search the rules, and then
+ * call this.
+ */
+void apply_delete_services_line(const struct machine *machine);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "apply/context.h"
 #include "apply/outdated.h"
+#include "apply/transaction.h"
 #include "apply/trigger.h"
 #include "cluster/login_keys.h"
 #include "deploy/systemd.h"
@@ -53,7 +54,7 @@ hook_next_step(const struct machine *machine)
 	if (file_read_below(machine->root, CLUSTER_FILE, &file) < 0 ||
 	    cluster_parse(&file, cluster, &reported) < 0)
 		return 0;
-	lack = login_keys_describe_lack(cluster);
+	lack = login_keys_describe_lack(cluster, true);
 	if (lack)
 		text_addf(&words, "One step is left: %s. ", lack);
 	if (cluster->stats && cluster->node_count > 1)
@@ -97,8 +98,15 @@ hook_installed(const struct machine *machine)
 		log_info(
 		    "nothing is configured yet. When all nodes have the package, run "
 		    "\"cmonha-ui init --vip ADDRESS --node NAME=ADDRESS,... --certificate "
-		    "self-signed\" and \"cmonha-ui apply --cluster\" on one of them");
+		    "auto\" and \"cmonha-ui apply --cluster\" on one of them");
 	}
+	return 0;
+}
+
+int
+hook_release_port_name(const struct machine *machine)
+{
+	apply_delete_services_line(machine);
 	return 0;
 }
 

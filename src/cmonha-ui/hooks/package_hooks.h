@@ -14,6 +14,10 @@ int hook_installed(const struct machine *machine);
 /* Prints what is left to do after nodes were installed one by one. */
 int hook_next_step(const struct machine *machine);
 
+/* Deletes our line of /etc/services at an uninstallation, if no firewall rule needs it.
+ */
+int hook_release_port_name(const struct machine *machine);
+
 /* This runs after dpkg-reconfigure(8) has replaced the cluster file. */
 int hook_reconfigured(const struct machine *machine);
 

@@ -13,7 +13,7 @@ removed_and_back() {
 	make_leader cc2 # a leader without its check is no leader to anybody
 	page cc2
 	node_exec cc1 cmonha-ui remove
-	node_exec cc1 grep -q '^cmonhachk' /etc/services && wrong "the line is still there"
+	node_exec cc1 grep -q '^cmonhachk' /etc/services || wrong "the line is gone, although a firewall may name the port"
 	node_exec cc1 test -e /etc/cmonha-ui/cluster.conf || wrong "the cluster file is gone"
 	wait_until 3 port_is_free cc1 9201 || wrong "9201 is still open"
 	firewall_loads cc1

@@ -137,3 +137,15 @@ TEST(a_comment_is_no_setting)
 {
 	expect_change(SYSTEMD "# a remark\n", "comments or layout of cluster.conf");
 }
+
+TEST(each_changed_template_is_named)
+{
+	scratch_put("root" TEMPLATES_OWN "/keepalived.conf", "# one\n", 0600);
+	scratch_put("root" TEMPLATES_OWN "/watch.conf", "# one\n", 0600);
+	applied_apply(SYSTEMD, "cc1");
+	scratch_put("root" TEMPLATES_OWN "/keepalived.conf", "# two\n", 0600);
+	expect_change(
+	    SYSTEMD, "haproxy.cfg, keepalived.conf, templates/keepalived.conf");
+	ck_assert_int_eq(unlink(scratch_path("root" TEMPLATES_OWN "/watch.conf")), 0);
+	expect_change(SYSTEMD, "haproxy.cfg, watch.conf, templates/watch.conf removed");
+}

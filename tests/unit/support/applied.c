@@ -84,6 +84,7 @@ applied_expect_as_before(char *before)
 void
 applied_expect_removed(char *before)
 {
+	apply_delete_services_line(&rooted_machine);
 	unlink(scratch_path("root" PASSWORDS_FILE));
 	unlink(scratch_path("root/run/cmonha-ui/publish.lock"));
 	applied_expect_as_before(before);

@@ -39,7 +39,8 @@ void applied_expect(const char *name);
 
 /* As `before` was described, except for directories that apply may have made. */
 void applied_expect_as_before(char *before);
-/* The same after a removal, which leaves the passwords that an apply has made. */
+/* The same after an uninstallation, which leaves the passwords that an apply has made.
+ */
 void applied_expect_removed(char *before);
 
 #endif
