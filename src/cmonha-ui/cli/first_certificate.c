@@ -12,12 +12,14 @@
 #include "cli/command.h"
 #include "deploy/lineage.h"
 
+#define AUTOMATIC   "auto"
 #define SELF_SIGNED "self-signed"
 
 void
 first_certificate_free(struct first_certificate *first)
 {
 	free(first->path);
+	text_free(&first->why);
 	server_names_free(&first->names);
 	certificate_source_free(&first->found);
 }
@@ -43,12 +45,19 @@ parse_own(struct first_certificate *first, const char *file)
 
 	if (!file_exists(file))
 		return usage_error("init",
-		    "--certificate: there is no file \"%s\"; to make a certificate, write "
-		    "--certificate " SELF_SIGNED ", or " SELF_SIGNED ":NAME,NAME",
+		    "--certificate: there is no file \"%s\"; to keep the web UIs' certificates or make one, write "
+		    "--certificate " AUTOMATIC ", or " AUTOMATIC ":NAME,NAME",
 		    shown);
 	first->path = make_absolute(file);
 	first->setting = first->path;
 	return 0;
+}
+
+/* Returns whether the value is that word, with or without names after a colon. */
+static bool
+has_form(const char *value, const char *word)
+{
+	return streq(value, word) || starts_with(value, FORMAT("%s:", word));
 }
 
 int
@@ -57,7 +66,8 @@ first_certificate_parse(
 {
 	const char *slash = strrchr(cluster_file, '/'), *colon = strchr(value, ':');
 
-	if (!streq(value, SELF_SIGNED) && !starts_with(value, SELF_SIGNED ":"))
+	first->is_automatic = has_form(value, AUTOMATIC);
+	if (!first->is_automatic && !has_form(value, SELF_SIGNED))
 		return parse_own(first, value);
 	FOR_EACH_WORD (name, colon ? colon + 1 : "", ", ") {
 		if (!server_name_is_valid(name))
@@ -70,6 +80,30 @@ first_certificate_parse(
 	first->setting = CONFIG_DIRECTORY "/" SELF_SIGNED_NAME;
 	first->path = format_string("%.*s" SELF_SIGNED_NAME,
 	    slash ? (int)(slash + 1 - cluster_file) : 0, cluster_file);
+	return 0;
+}
+
+int
+first_certificate_choose(struct first_certificate *first, const struct cluster *cluster)
+{
+	first->choice = site_certificate_choose(
+	    &(struct machine){.root = ""}, cluster, first->path, &first->why);
+	if (first->choice == SITE_CHOICE_UNKNOWN) {
+		log_warnx(
+		    "init: %s. So that users keep the certificate that they trust, name its file with "
+		    "--certificate FILE. For a self-signed one, which browsers may then "
+		    "refuse, write --certificate " SELF_SIGNED,
+		    first->why.data);
+		return EX_CONFIG;
+	}
+	if (first->choice == SITE_CHOICE_OWN_FILE)
+		return 0;
+	free(first->path);
+	first->path = first->choice == SITE_CHOICE_WEB_UI
+			  ? copy_string(WEB_UI_CERTIFICATE)
+			  : NULL;
+	first->setting = first->path;
+	first->is_self_signed = false;
 	return 0;
 }
 
@@ -169,6 +203,10 @@ first_certificate_print(const struct first_certificate *first)
 	AUTO(text) list = {0}, lacking = {0};
 	char end[CLOCK_STAMP_MAX];
 
+	if (first->is_automatic)
+		site_certificate_print_choice(first->choice, &first->why);
+	if (!first->path)
+		return;
 	if (first->is_replaced)
 		puts(
 		    "The previous certificate was made for other addresses or names, and was never\napplied on this host, so it is replaced.");
@@ -195,7 +233,8 @@ first_certificate_print(const struct first_certificate *first)
 void
 first_certificate_print_files(const struct first_certificate *first)
 {
-	printf("    %s\n", first->path);
+	if (first->path)
+		printf("    %s\n", first->path);
 	for (size_t i = 1; i < first->found.file_count; i++)
 		printf("    %s\n", first->found.files[i]);
 }

@@ -32,7 +32,7 @@ print_overview(void)
 	    "\"cmonha-ui help config\" describes the settings of " CLUSTER_FILE ".\n"
 	    "See also cmonha-ui(8).\n\n"
 	    "A first setup: install the package on all nodes, then run this on one of them:\n"
-	    "    sudo cmonha-ui init --vip 10.0.0.200 --certificate self-signed \\\n"
+	    "    sudo cmonha-ui init --vip 10.0.0.200 --certificate auto \\\n"
 	    "        --node cc1=10.0.0.101 --node cc2=10.0.0.102 --node cc3=10.0.0.103\n"
 	    "    cmonha-ui apply --cluster\n"
 	    "    sudo cmonha-ui verify");

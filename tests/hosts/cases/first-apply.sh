@@ -36,7 +36,7 @@ put cc2 /etc/haproxy/haproxy.cfg <"$repository/tests/bench/recipe/haproxy.cfg"
 sed "s|@VIP@|$VIP/24|" "$repository/tests/bench/recipe/keepalived.conf" | put cc2 /etc/keepalived/keepalived.conf
 exits 0 cc2 cp /run/haproxy.pid /run/keepalived.pid
 to_all 0 --dry-run
-says err 'before the apply, run "systemctl disable --now haproxy keepalived; systemctl stop xinetd"'
+says err 'before the apply, run "systemctl disable --now haproxy keepalived; systemctl mask haproxy keepalived; systemctl stop xinetd"'
 lacks err 'router ID'
 to_all 78
 says err 'the manual setup still runs'

@@ -197,6 +197,14 @@ def resolve(host: Host, vip: str) -> str:
     return fitting[0]
 
 
+def is_from_ca(pem: str | None) -> bool:
+    try:
+        parsed = x509.load_pem_x509_certificate((pem or "").encode())
+    except ValueError:
+        return False
+    return parsed.issuer != parsed.subject
+
+
 class Certificate:
     """A node's certificate.pem. It raises ValueError if that has no certificate."""
 
@@ -297,6 +305,10 @@ class Planner:
             self.notes.append(f"{', '.join(unread)} could not be read and may be configured, so follow, certificate "
                               "and shared_login are off unless their variables are set")
             return {}
+        # Browsers that have seen a certificate from a CA refuse a self-signed one. Without the setting, each node
+        # serves the certificate of its own web UI.
+        if any(is_from_ca(host.fact("web_ui_certificate")) for host in self.members):
+            return {"follow": "yes", "shared_login": "yes"}
         return {"follow": "yes", "certificate": SELF_SIGNED, "shared_login": "yes"}
 
     def make_ui(self) -> dict[str, str]:

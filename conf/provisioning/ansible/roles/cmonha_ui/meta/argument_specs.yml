@@ -52,7 +52,7 @@ argument_specs:
         description:
           - C(self-signed), a PEM file on the control machine, or false or an empty string for that of each node's web UI.
           - The file may be encrypted by ansible-vault. Run the play again after each renewal.
-          - By default the cluster keeps what it has, and a new one gets C(self-signed).
+          - By default the cluster keeps what it has, and a new one gets C(self-signed), unless a web UI has a certificate from a CA.
         type: raw
       cmonha_ui_certificate_key:
         description: The file with the private key on the control machine, if the certificate's file lacks it.
