@@ -11,7 +11,8 @@ struct search {
 	const struct node *self;
 	const char *interface;
 	struct ports entrances; /* also those that users need not use */
-	bool refuses_all_ports, admits_users;
+	int redirecting_port;   /* it only sends users to an entrance; 0: none does */
+	bool refuses_all_ports, admits_users, admits_to_redirect;
 };
 
 /* Each has its chain only while it is active. firewalld may use iptables too. */
@@ -46,6 +47,29 @@ try_rule(const struct site_rule *rule, void *context)
 		search->admits_users |= names_entrance || !rule->ports.text;
 	else if (rule->action == RULE_REFUSES)
 		search->refuses_all_ports |= !rule->ports.text;
+	if (!rule->is_in_prerouting && rule->action == RULE_ACCEPTS &&
+	    search->redirecting_port)
+		search->admits_to_redirect |=
+		    site_rule_names_port(rule, search->redirecting_port);
+}
+
+/*
+ * Hand-written rules have so many forms that a missing rule for users proves nothing.
+ * But a rule for port 81 alone shows that they were written for the manual setup.
+ */
+static void
+report(const struct search *search, const char *firewall, const char *ports,
+    json_t *findings)
+{
+	if (firewall)
+		finding_add(findings, "closed",
+		    "add the users' rule that \"cmonha-ui apply --cluster --dry-run\" prints, or see \"Firewall\" in cmonha-ui-network(7)",
+		    "%s does not let users in on the ports %s", firewall, ports);
+	else if (search->admits_to_redirect)
+		finding_add(findings, "closed",
+		    "add those ports to the users' rule, or see \"Port 81\" in cmonha-ui-network(7)",
+		    "the firewall lets users in on port %d, which only redirects them, but not on the ports %s",
+		    search->redirecting_port, ports);
 }
 
 void
@@ -57,7 +81,6 @@ closed_find(const struct cluster *cluster, const struct node *self,
 	    .cluster = cluster, .self = self, .interface = facts->interface};
 	AUTO(ruleset) ruleset = {0};
 	AUTO(text) ports = {0};
-	const char *firewall;
 
 	if (!(self->roles & NODE_PROXY))
 		return;
@@ -72,15 +95,13 @@ closed_find(const struct cluster *cluster, const struct node *self,
 	flow_list_format("", &search.entrances, &ports);
 	/* A rule for port 81 alone admits nobody while that port only redirects. */
 	FOR_EACH_IN (forward, &cluster->forwards)
-		if (!facts->redirects_81 ||
-		    forward != default_ports_redirecting(cluster))
+		if (facts->redirects_81 &&
+		    forward == default_ports_redirecting(cluster))
+			search.redirecting_port = forward->listen;
+		else
 			ports_add(&search.entrances, forward->listen);
-	firewall = find_firewall(&ruleset);
-	if (firewall && site_rules_visit(&ruleset, try_rule, &search) &&
-	    search.refuses_all_ports && !search.admits_users)
-		finding_add(findings, "closed",
-		    "add the users' rule that \"cmonha-ui apply --cluster --dry-run\" prints, or see \"Firewall\" in cmonha-ui-network(7)",
-		    "%s does not let users in on the ports %s", firewall,
-		    text_string(&ports));
+	if (site_rules_visit(&ruleset, try_rule, &search) && search.refuses_all_ports &&
+	    !search.admits_users)
+		report(&search, find_firewall(&ruleset), text_string(&ports), findings);
 	own_address_find(&ruleset, cluster, self, &flows, findings);
 }

@@ -1,7 +1,8 @@
 /*
- * Finds a proxy whose ufw or firewalld has no rule that can admit a user. A connection
- * from a node proves nothing about users, and a standby gets none from them. The order
- * of the rules is ignored, and in doubt there is no warning.
+ * Finds a proxy whose ufw or firewalld has no rule that can admit a user, or whose own
+ * rules admit users only at port 81 while that port redirects. A connection from a node
+ * proves nothing about users, and a standby gets none from them. The order of the rules
+ * is ignored, and in doubt there is no warning.
  */
 #ifndef CMONHA_FIREWALL_CLOSED_H
 #define CMONHA_FIREWALL_CLOSED_H

@@ -1,17 +1,23 @@
 #include "firewall/own_address.h"
 
+#include "base/value.h"
 #include "cluster/finding.h"
 #include "firewall/site_rules.h"
 
 /* Each comparison reads the whole ruleset again, which may have thousands of bans. */
 #define COMPARISONS_MAX 32
+/* A rule may list thousands of addresses. */
+#define RULE_SHOWN 200
+/* This stands for every port that no rule names. */
+#define OTHER_PORT 1
 
 /* The search at one port of one virtual IP. */
 struct search {
 	const struct ruleset *ruleset;
 	const struct cluster *cluster;
 	const struct address *node, *vip;
-	const char *interface; /* that of the users */
+	const char *interface;            /* that of the users */
+	const struct ports *web_ui_ports; /* only in the search at all ports */
 	int port;
 	bool is_first_port; /* a rule for all ports is examined only once */
 	int comparisons;
@@ -25,6 +31,7 @@ struct comparison {
 	bool is_closed;          /* hosts that no rule accepts are blocked */
 	bool closes_port;        /* the rule that does so names the port */
 	bool accepts_by_default; /* a rule accepts all hosts on all ports */
+	bool opens_to_all;       /* a rule accepts all hosts and names the port */
 	bool opens_port;         /* a rule accepts users and names the port */
 	bool accepts_anybody;    /* a rule accepts users, perhaps on all ports */
 	bool accepts_hosts;      /* a rule accepts the hosts of `rule` */
@@ -46,8 +53,7 @@ accepts(const struct site_rule *rule)
 static bool
 blocks(const struct site_rule *rule)
 {
-	return rule->action == RULE_REFUSES &&
-	       (rule->sources.text || !rule->has_other_condition);
+	return rule->action == RULE_REFUSES && !rule->has_other_condition;
 }
 
 /* Returns false for a rule for all hosts, or for all but some. */
@@ -122,6 +128,8 @@ compare_accepting(struct comparison *comparison, const struct site_rule *other)
 		return;
 	comparison->accepts_anybody = true;
 	comparison->opens_port |= other->ports.text != NULL;
+	comparison->opens_to_all |= other->ports.text && !other->sources.text &&
+				    includes_interface(search, other, rule);
 	if (other->ports.text || other->sources.text)
 		comparison->accepts_hosts |= includes(search, other, rule);
 	else
@@ -173,6 +181,12 @@ locks_out(const struct comparison *found)
 static bool
 lets_in(const struct comparison *found)
 {
+	const struct site_rule *rule = found->rule;
+
+	/* A rule without ports and sources ends a chain, whose earlier rules come
+	 * first. */
+	if (found->opens_to_all && !rule->ports.text && !rule->sources.text)
+		return false;
 	return !found->has_counterpart &&
 	       (!keeps_hosts_out(found) || found->may_accept_hosts);
 }
@@ -187,38 +201,75 @@ certainly_covers_port(const struct site_rule *rule, const struct search *search)
 	       flow_list_has(rule->ports.text, search->port) != rule->ports.is_negated;
 }
 
+static bool
+covers_only_node(const struct site_rule *rule, const struct search *search)
+{
+	return site_rule_holds_at(rule, search->node) &&
+	       !site_rule_holds_at(rule, search->vip) &&
+	       site_rule_may_concern_users(rule, search->cluster, search->interface);
+}
+
+/* Returns false if the result is unknown. */
+static bool
+compare_at_port(struct search *search, struct comparison *comparison)
+{
+	return certainly_covers_port(comparison->rule, search) &&
+	       ++search->comparisons <= COMPARISONS_MAX &&
+	       site_rules_visit(search->ruleset, compare, comparison);
+}
+
+static void
+quote_rule(struct text *text, const char *line)
+{
+	line += strspn(line, " \t");
+	text_addf(text, "\"%.*s%s\"", RULE_SHOWN, line,
+	    strlen(line) > RULE_SHOWN ? " ..." : "");
+}
+
+/* A second rule for the virtual IP would block nobody if it followed an accepting one.
+ */
+static void
+report_exposure(const struct site_rule *rule, const struct search *search)
+{
+	const char *vip = ADDRESS_TEXT(search->vip);
+	bool has_jump = rule->destinations_line != rule->line;
+	AUTO(text) rules = {0};
+
+	quote_rule(&rules, rule->destinations_line);
+	if (has_jump) {
+		text_addf(&rules, ", which leads to ");
+		quote_rule(&rules, rule->line);
+	}
+	finding_add(search->findings, "exposed",
+	    FORMAT(
+		"if these hosts must stay out, delete the destination from that rule; "
+		"if they are meant to use the virtual IP, add a rule that accepts them at %s",
+		vip),
+	    "the firewall blocks hosts from %s of %s, but not from the virtual IP %s, by the rule %s",
+	    search->port == OTHER_PORT ? "ports" : FORMAT("port %d", search->port),
+	    ADDRESS_TEXT(search->node), vip, rules.data);
+}
+
 static void
 examine(const struct site_rule *rule, void *context)
 {
 	struct search *search = context;
 	struct comparison comparison = {.search = search, .rule = rule};
-	const char *kind = blocks(rule) ? "exposed" : "closed";
-	const char *node, *vip;
+	const char *vip = ADDRESS_TEXT(search->vip);
 
-	if (!(accepts(rule) || blocks(rule)) || site_rule_holds_at(rule, search->vip) ||
-	    !site_rule_holds_at(rule, search->node) ||
-	    !certainly_covers_port(rule, search) ||
-	    !site_rule_may_concern_users(rule, search->cluster, search->interface) ||
-	    findings_count(search->findings, kind) ||
-	    ++search->comparisons > COMPARISONS_MAX ||
-	    !site_rules_visit(search->ruleset, compare, &comparison))
+	if (!(accepts(rule) || blocks(rule)) || !covers_only_node(rule, search) ||
+	    findings_count(search->findings, blocks(rule) ? "exposed" : "closed") ||
+	    !compare_at_port(search, &comparison))
 		return;
-	node = ADDRESS_TEXT(search->node);
-	vip = ADDRESS_TEXT(search->vip);
 	if (blocks(rule) && lets_in(&comparison))
-		finding_add(search->findings, kind,
-		    FORMAT(
-			"repeat the blocking rule with the destination %s, ahead of the accepting ones; if these hosts are meant to use the virtual IP, add a rule that accepts them at that address",
-			vip),
-		    "the firewall blocks hosts from port %d of %s, but not from that of the virtual IP %s",
-		    search->port, node, vip);
+		report_exposure(rule, search);
 	else if (accepts(rule) && locks_out(&comparison))
-		finding_add(search->findings, kind,
+		finding_add(search->findings, "closed",
 		    FORMAT(
 			"repeat the users' rule with the destination %s, or see \"Firewall\" in cmonha-ui-network(7)",
 			vip),
 		    "the firewall lets users in on port %d of %s, but not on that of the virtual IP %s",
-		    search->port, node, vip);
+		    search->port, ADDRESS_TEXT(search->node), vip);
 }
 
 void
@@ -240,4 +291,62 @@ own_address_find(const struct ruleset *ruleset, const struct cluster *cluster,
 				.is_first_port = port == flows->web_ui_ports.at,
 				.findings = findings});
 	}
+}
+
+/* Returns whether it has reported the rule. */
+static bool
+examine_at(const struct site_rule *rule, struct search *search, int port)
+{
+	struct comparison comparison = {.search = search, .rule = rule};
+
+	search->port = port;
+	if (!compare_at_port(search, &comparison) || !lets_in(&comparison))
+		return false;
+	report_exposure(rule, search);
+	return true;
+}
+
+/*
+ * Tries the ports that the rule names, and of a range both ends. A rule for all ports,
+ * or for all but some, is tried at those of the web UI and at one that stands for the
+ * rest.
+ */
+static void
+examine_all_ports(const struct site_rule *rule, void *context)
+{
+	struct search *search = context;
+
+	if (!blocks(rule) || !covers_only_node(rule, search))
+		return;
+	if (rule->ports.text && !rule->ports.is_negated) {
+		FOR_EACH_WORD (word, rule->ports.text, "{,:- ") {
+			int64_t port;
+
+			if (!value_number(word, 1, UINT16_MAX, &port) &&
+			    examine_at(rule, search, (int)port))
+				return;
+		}
+		return;
+	}
+	FOR_EACH_IN (port, search->web_ui_ports)
+		if (examine_at(rule, search, *port))
+			return;
+	examine_at(rule, search, OTHER_PORT);
+}
+
+void
+own_address_find_exposed(const struct ruleset *ruleset, const struct cluster *cluster,
+    const struct node *self, const struct address *vip, const struct flows *flows,
+    json_t *findings)
+{
+	if (vip->family == self->address.family)
+		site_rules_visit(ruleset, examine_all_ports,
+		    &(struct search){.ruleset = ruleset,
+			.cluster = cluster,
+			.node = &self->address,
+			.vip = vip,
+			.interface = flows->interface,
+			.web_ui_ports = &flows->web_ui_ports,
+			.is_first_port = true,
+			.findings = findings});
 }

@@ -1,7 +1,7 @@
 /*
- * Finds rules for the web UI's port that name the node's own address as their
- * destination, and so do not apply at the virtual IP. Sites have such rules from the
- * time before the virtual IP existed.
+ * Finds rules that name the node's own address as their destination, and so do not
+ * apply at the virtual IP. Sites have such rules from the time before the virtual IP
+ * existed.
  *
  * Such a rule is reported only if it makes a difference:
  *
@@ -10,7 +10,8 @@
  *    not taken for a user. If some rule does open the port, the site may mean to keep
  *    the nodes' own web UIs for its administrators.
  *  - A blocking rule is reported if its hosts can get in at the virtual IP, and the
- * site has no rule for them there.
+ *    site has no rule for them there. A rule with a further condition, such as a rate
+ *    limit, blocks no host.
  *
  * As in closed.h, the order of the rules is ignored, and in doubt there is no warning.
  */
@@ -20,8 +21,17 @@
 #include "firewall/flows.h"
 #include "firewall/ruleset.h"
 
-/* Adds the problems "closed" and "exposed", unless `findings` already has that kind. */
+/*
+ * Adds the problems "closed" and "exposed" for the web UI's ports, unless `findings`
+ * already has that kind. Monitoring leaves the other ports out, because their servers
+ * may listen only at the node's address.
+ */
 void own_address_find(const struct ruleset *ruleset, const struct cluster *cluster,
     const struct node *self, const struct flows *flows, json_t *findings);
+
+/* Adds "exposed" for each blocking rule that misses this virtual IP, at any port. */
+void own_address_find_exposed(const struct ruleset *ruleset,
+    const struct cluster *cluster, const struct node *self, const struct address *vip,
+    const struct flows *flows, json_t *findings);
 
 #endif

@@ -149,8 +149,10 @@ eventually "monitoring warns" reports cc1 'any(.problems[]; .kind == "exposed")'
 exits 1 cc1 cmonha-ui verify
 grep 'the firewall blocks hosts' out >warnings
 lines warnings 1
-says warnings "repeat the blocking rule with the destination $VIP"
-exits 0 cc1 sh -c "nft add rule inet site in ip saddr 10.0.0.$STRANGER ip daddr $VIP tcp dport 443 drop && cmonha-ui hook inspect"
+says warnings "by the rule \"ip saddr 10.0.0.$STRANGER ip daddr 10.0.0.101 tcp dport 443 drop\""
+says warnings "delete the destination from that rule"
+ban 443
+exits 0 cc1 cmonha-ui hook inspect
 bars $STRANGER "https://$VIP/node.txt"
 eventually "the warning ends" is_well
 
