@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "deploy/host_conf.h"
+#include "host/units.h"
 
 #define ENABLED "/etc/systemd/system/multi-user.target.wants/keepalived.service"
 

@@ -8,8 +8,7 @@
 
 #include "deploy/machine.h"
 
-#define HOST_KEEPALIVED_CONF     "/etc/keepalived/keepalived.conf"
-#define HOST_KEEPALIVED_PID_FILE "/run/keepalived.pid"
+#define HOST_KEEPALIVED_CONF "/etc/keepalived/keepalived.conf"
 
 /*
  * If keepalived.service is enabled or runs, adds a warning for each such line of its

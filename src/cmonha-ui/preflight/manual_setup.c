@@ -1,11 +1,13 @@
 #include "preflight/manual_setup.h"
 
+#include "base/listener.h"
 #include "base/listener_program.h"
-#include "base/process.h"
 #include "deploy/host_conf.h"
+#include "host/units.h"
 #include "preflight/host_keepalived.h"
 
 #define HAPROXY_FILES "/etc/haproxy/{haproxy.cfg,conf.d/*.cfg}"
+#define VENDOR_SCRIPT "/usr/local/sbin/cmonhachk"
 #define VENDOR_PORT   9201 /* the port of cmonhachk */
 #define PROGRAMS_MAX  4
 
@@ -75,39 +77,53 @@ manual_setup_find(const struct machine *machine, const struct cluster *cluster,
     const struct cluster *applied)
 {
 	struct ports needed = cluster_ports(cluster, PORT_LISTEN | PORT_STATS);
-	pid_t keepalived = process_read_pid(machine->root, HOST_KEEPALIVED_PID_FILE);
 	struct manual_setup setup = {0};
+	AUTO(listeners) listeners = {0};
 
 	setup.has_keepalived =
-	    keepalived > 0 && machine_has(machine, PATH("/proc/%d", keepalived)) &&
+	    unit_runs_host_keepalived(machine->root) &&
 	    files_have(machine, cluster, HOST_KEEPALIVED_CONF, find_vip);
 	if (!files_have(machine, cluster, HAPROXY_FILES, find_check_port))
 		return setup;
 	/*
 	 * The files outlive a migration, after which the ports are those of our
-	 * HAProxy.
+	 * HAProxy. If the old one is started again, the two share them.
 	 */
-	FOR_EACH_IN (port, &needed)
-		if (!(applied->node_count && cluster_uses_port(applied, *port)) &&
-		    only_haproxy_has(*port))
+	listeners_read(&listeners);
+	FOR_EACH_IN (port, &needed) {
+		if (!only_haproxy_has(*port))
+			continue;
+		if (!(applied->node_count && cluster_uses_port(applied, *port)))
 			ports_add(&setup.ports, *port);
+		else if (listeners_count_services(&listeners, *port) > 1)
+			setup.shares_ports = true;
+	}
 	return setup;
+}
+
+bool
+manual_setup_has_traces(const struct machine *machine, const struct cluster *cluster)
+{
+	return machine_has(machine, VENDOR_SCRIPT) ||
+	       files_have(machine, cluster, HOST_KEEPALIVED_CONF, find_vip);
 }
 
 void
 manual_setup_report(
     const struct manual_setup *setup, bool is_dry_run, struct problems *problems)
 {
-	bool has_haproxy = setup->ports.count > 0;
+	bool holds_ports = setup->ports.count > 0;
+	bool has_haproxy = holds_ports || setup->shares_ports;
+	const char *services = FORMAT("%s%s", has_haproxy ? " haproxy" : "",
+	    setup->has_keepalived ? " keepalived" : "");
 
-	if (!has_haproxy && !setup->has_keepalived)
+	if (!*services)
 		return;
-	(has_haproxy && !is_dry_run ? problem_error : problem_warning)(problems,
+	(holds_ports && !is_dry_run ? problem_error : problem_warning)(problems,
 	    WHOLE_FILE,
-	    "the manual setup still runs on this node: %s \"systemctl disable --now%s%s%s\" here, "
+	    "the manual setup still runs on this node: %s \"systemctl disable --now%s; systemctl mask%s%s\" here, "
 	    "unless these services have other duties, such as balancing a database; "
 	    "see \"Migrating from the manual setup\" in cmonha-ui(7)",
-	    is_dry_run ? "as the last step before the apply, run" : "run",
-	    has_haproxy ? " haproxy" : "", setup->has_keepalived ? " keepalived" : "",
-	    has_haproxy ? "; systemctl stop xinetd" : "");
+	    is_dry_run ? "as the last step before the apply, run" : "run", services,
+	    services, holds_ports ? "; systemctl stop xinetd" : "");
 }

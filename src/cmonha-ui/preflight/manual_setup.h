@@ -11,11 +11,19 @@
 
 struct manual_setup {
 	struct ports ports; /* the ports of its HAProxy that this node will need */
+	bool shares_ports; /* its HAProxy was started again, beside that of cmonha-ui */
 	bool has_keepalived;
 };
 
 struct manual_setup manual_setup_find(const struct machine *machine,
     const struct cluster *cluster, const struct cluster *applied);
+
+/*
+ * Returns whether this host has had the manual setup, even if that is stopped now: it
+ * has the vendor's script, or a keepalived.conf that names the virtual IP.
+ */
+bool
+manual_setup_has_traces(const struct machine *machine, const struct cluster *cluster);
 
 /*
  * Adds one problem, with the commands that stop the setup. Its ports make that an

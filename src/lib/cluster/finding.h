@@ -25,6 +25,9 @@ enum applies { APPLIES_NOTHING, APPLIES_NODE, APPLIES_CLUSTER };
 #define REMEDY_NEW_NODE "if it is to serve, run \"cmonha-ui apply\""
 #define REMEDY_DIFFERENCE                                                              \
 	"see in \"cmonha-ui history\" which node was changed last, and if its files are right, run \"cmonha-ui apply --cluster\" on that node"
+/* After a migration, the vendor's manual setup may be started again from habit. */
+#define REMEDY_MANUAL_SETUP                                                            \
+	"run \"systemctl disable --now haproxy keepalived; systemctl mask haproxy keepalived\", leaving out a service that has other duties"
 /* The kernel then drops new connections just as a firewall does. */
 #define OR_FULL_TRACKING                                                               \
 	"; a full table of tracked connections (nf_conntrack_max) blocks ports too"
@@ -87,6 +90,9 @@ char *finding_format(const json_t *finding);
 /* The same without the "warning:" of advice on a file, for a line with its own label.
  */
 char *finding_format_unlabelled(const json_t *finding);
+
+/* Logs each finding as a warning, whatever its severity. */
+void findings_warn(const json_t *findings);
 
 /*
  * Returns the kind at `index` among those that cmonhachk reports, or NULL past the last

@@ -115,7 +115,8 @@ static void
 find_sharing(const struct listeners *listeners, int port, json_t *findings)
 {
 	if (listeners_count_services(listeners, port) > 1)
-		finding_add(findings, "port", NULL,
+		finding_add(findings, "port",
+		    "if that is the manual setup's HAProxy, " REMEDY_MANUAL_SETUP,
 		    "another service listens on port %d too, and gets a part of its "
 		    "connections: see \"ss -Htlnp sport = :%d\"",
 		    port, port);

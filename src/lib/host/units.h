@@ -62,4 +62,8 @@ void units_note_pending_restart(const char *root, json_t *notes);
  */
 bool units_watcher_is_outdated(const char *root);
 
+/* Returns whether the host's own keepalived.service runs, which is not cmonha-ui's. */
+#define HOST_KEEPALIVED_PID_FILE "/run/keepalived.pid"
+bool unit_runs_host_keepalived(const char *root);
+
 #endif

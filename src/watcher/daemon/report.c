@@ -16,6 +16,7 @@
 #include "haproxy/refusals.h"
 #include "host/server_list.h"
 #include "host/template_restrictions.h"
+#include "host/units.h"
 #include "host/watch_report.h"
 
 #define CONFLICT_SECONDS 3
@@ -81,7 +82,8 @@ add_conflict(const struct watched *now, json_t *found)
 
 	holder_findings_add(found, &now->monitor, &now->settings, now->network.has_vip);
 	if (!watched_is_active(now) && network_local_addresses(addresses) == 0)
-		holder_findings_add_strays(found, &now->monitor, addresses);
+		holder_findings_add_strays(
+		    found, &now->monitor, addresses, unit_runs_host_keepalived(""));
 }
 
 static json_t *

@@ -39,8 +39,9 @@ void holder_findings_add_checksums(json_t *findings, const struct vip_monitor *m
  * Appends a finding for each virtual IP that this standby has among `addresses`, as
  * after a manual "ip address add". There is none unless an active node has that virtual
  * IP too, because otherwise the stray address may be all that serves users.
+ * `has_other_keepalived` says that the host's own keepalived.service runs.
  */
 void holder_findings_add_strays(json_t *findings, const struct vip_monitor *monitor,
-    const struct local_addresses *addresses);
+    const struct local_addresses *addresses, bool has_other_keepalived);
 
 #endif

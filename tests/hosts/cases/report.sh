@@ -50,7 +50,7 @@ printf 'admin planted-admin\nstats planted "quoted" one\n' | put cc1 /etc/cmonha
 	END
 } | put cc1 /etc/cmonha-ui/templates/haproxy.cfg
 exits 0 cc1 cmonha-ui apply
-says out "own templates"
+says out "templates/haproxy.cfg"
 printf '! planted-bang\nauth_pass planted-vrrp\n' | put cc1 /etc/cmonha-ui/templates/keepalived.conf
 echo planted-stray | put cc1 /etc/cmonha-ui/notes.txt
 printf 'RPC_PORT=9500\nCMON_PASSWORD="planted-cmon"\nODD=planted-odd\n' | put cc1 /etc/default/cmon

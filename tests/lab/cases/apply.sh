@@ -584,6 +584,6 @@ t_run "a node leaves the file: apply says what each node needs" others_need
 t_run "a port that HAProxy cannot bind at a reload: found, and rolled back" port_in_use
 t_run "an own haproxy.cfg without our description: a warning" own_haproxy_template
 t_run "a hang-up after the verification undoes nothing" hang_up_after_verification
-t_run "/etc/services cannot be replaced: a warning, also from remove" services_file_is_locked
+t_run "/etc/services cannot be replaced: a warning, and the node can still be removed" services_file_is_locked
 t_run "a UI that only redirects: refused with what to write instead" ui_that_redirects
 t_run "an IPv6 VIP beside the IPv4 one, and gone again" second_vip_of_ipv6

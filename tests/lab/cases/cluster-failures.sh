@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# `apply --cluster` from new nodes on, and everything that can go wrong with it. `make check-cluster` runs this.
+# `apply --cluster` from new nodes on, and everything that can go wrong with it.
 # shellcheck source=cluster-common.sh
 . "$LAB_DIR/cases/cluster-common.sh"
 

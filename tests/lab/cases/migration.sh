@@ -1,10 +1,12 @@
 # shellcheck shell=bash
-# From the manual setup, with web UIs on port 80 alone, and back, as cmonha-ui(7) describes it. `make check-cluster` runs this.
+# From the manual setup, with web UIs on port 80 alone, and back, as cmonha-ui(7) describes it.
 # Needs: new nodes
 # shellcheck source=cluster-common.sh
 . "$LAB_DIR/cases/cluster-common.sh"
+# shellcheck source=manual-steps.sh
+. "$LAB_DIR/cases/manual-steps.sh"
 
-SOURCE=cc1
+SOURCE=cc1 SECTION='Migrating from the manual setup'
 MEMBERS="cc1=$LAB_NET.101 cc2=$LAB_NET.102 cc3=$LAB_NET.103"
 
 answers() { [ "$(node_exec client curl -sk -m 5 -o /dev/null -w '%{http_code}' "${@:2}")" = "$1" ]; }
@@ -38,7 +40,7 @@ prepare() {
 
 dry_run() {
 	quietly "$LAB" install --parallel "${NODES[@]}"
-	node_exits 0 cc1 cmonha-ui init --vip "$LAB_VIP/24" --certificate self-signed --node "${MEMBERS// /,}"
+	node_exits 0 cc1 cmonha-ui init --vip "$LAB_VIP/24" --certificate auto --node "${MEMBERS// /,}"
 	said 'forward = 81:80'
 	to_all 78
 	said '^cc3: .*the manual setup still runs' 'no node was changed'
@@ -62,13 +64,30 @@ switch_over() {
 	! answers 200 "http://$(node_address "$(leader)"):9201/" || wrong "the check answers a host that is not allowed"
 }
 
+by_the_manual() { node_exec "$1" sh -ec "$(example_in conf/man/cmonha-ui.7.md "$SECTION" "$2")" 2>/dev/null; }
+advises_masking() { prints '^critical: .*manual setup.*systemctl mask' cc1 cmonha-ui status --cluster; }
+old_services_are_restarted() {
+	local standby remedy
+	standby=$(other "$(holder)")
+	! node_exec "$standby" systemctl restart haproxy keepalived 2>/dev/null || wrong "the old services start"
+	node_exits 0 "$standby" sh -c 'systemctl unmask haproxy keepalived && systemctl restart haproxy keepalived'
+	wait_until 30 advises_masking || wrong "no remedy names the old services: $(node_exec cc1 cmonha-ui status --cluster)"
+	remedy=$(node_exec cc1 cmonha-ui status --cluster | sed -n 's/^critical: [^"]*"\([^"]*\)".*/\1/p' | head -n 1)
+	node_exits 0 "$standby" sh -ec "$remedy"
+	wait_until 30 quietly node_exec cc1 cmonha-ui status --cluster || wrong "the remedy does not help: $(node_exec cc1 cmonha-ui status --cluster)"
+	on_all by_the_manual 'systemctl mask'
+	node_exits 0 cc1 cmonha-ui apply --cluster
+	gets 200 "https://$LAB_VIP/"
+}
+
 go_back() {
 	quietly on_all node_exec cmonha-ui remove
-	quietly on_all node_exec sh -ec 'systemctl restart xinetd; systemctl enable --now haproxy keepalived'
+	quietly on_all by_the_manual 'systemctl unmask'
 	manual_setup_serves
 }
 
 t_run "the manual setup serves" prepare
 t_run "the dry run passes beside it, and an apply is refused before any change" dry_run
 t_run "after the advised commands, the apply takes over" switch_over
+t_run "the old services are masked, and if they run all the same, the first remedy ends that" old_services_are_restarted
 t_run "the way back" go_back

@@ -1,6 +1,5 @@
 # shellcheck shell=bash
 # The first apply by an administrator whose sudo asks for a password, behind the real ufw and firewalld. Root has no ssh.
-# `make check-cluster` runs this.
 # Needs: new nodes
 # shellcheck source=operator.sh
 . "$LAB_DIR/cases/operator.sh"
@@ -121,8 +120,9 @@ unreachable_address() {
 
 # The command starts the agent on this host twice.
 undone() {
-	dba_types 0 'cmonha-ui rollback --cluster' "$PASSWORD"
+	dba_types 0 'env CMONHA_UI_AUTHOR=pipeline cmonha-ui rollback --cluster' "$PASSWORD"
 	said "^verified: 3 nodes .* has the virtual IP $LAB_VIP"
+	wait_until 5 prints '"kind":"rollback".*"author":"pipeline on cc1"' cc2 journalctl -t cmonha-ui || wrong "the named author is not logged"
 	failures '0 0 0'
 }
 

@@ -188,11 +188,17 @@ TEST_EACH(an_address_is_stray_only_beside_an_active_node, 4)
 		holders_note(holders, NEIGHBOUR_ANNOUNCES, low, 0);
 	if (_i != 3)
 		holders_identify(holders, low, settings.peers.at);
-	holder_findings_add_strays(findings, &monitor, &own);
+	holder_findings_add_strays(findings, &monitor, &own, false);
 	ck_assert_uint_eq(json_array_size(findings), _i == 0);
-	if (_i == 0)
-		ck_assert_str_eq(member_string(json_array_get(findings, 0), "remedy"),
-		    "run \"ip address del 10.0.0.200/25 dev eth2\"");
+	if (_i != 0)
+		return;
+	ck_assert_str_eq(member_string(json_array_get(findings, 0), "remedy"),
+	    "run \"ip address del 10.0.0.200/25 dev eth2\"");
+	/* The manual setup's keepalived would add the address again. */
+	holder_findings_add_strays(findings, &monitor, &own, true);
+	ck_assert_ptr_nonnull(
+	    strstr(member_string(json_array_get(findings, 1), "remedy"),
+		"systemctl mask haproxy keepalived"));
 }
 
 /* Otherwise two nodes that have long been active would both resign when they meet. */
