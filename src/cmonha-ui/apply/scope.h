@@ -23,7 +23,7 @@ struct scope {
 	enum scope_kind kind;
 	struct certificate_order certificate;
 	bool stopped[SERVICES]; /* the services that were inactive when the run began */
-	/* These services are new, replace another one, or were stopped by this run. */
+	/* These services replace another one, or were stopped by this run. */
 	bool startable[SERVICES];
 	/* These services already had the planned files, but had loaded others. */
 	bool stale[SERVICES];

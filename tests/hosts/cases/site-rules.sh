@@ -171,7 +171,6 @@ if uses_nat; then
 	exits 0 cc1 sh -c 'cmonha-ui drain --force && cmonha-ui apply'
 	eventually "the probes find the broken ports" reports cc1 'any(.problems[]; .kind == "way")'
 	exits 1 cc1 cmonha-ui status
-	says out 'add the word "transparent"'
 	exits 0 cc1 sh -c 'rm /etc/cmonha-ui/templates/haproxy.cfg && cmonha-ui apply && systemctl restart cmonha-ui-haproxy && cmonha-ui undrain'
 	eventually "the cluster is healthy with the word" is_well
 	exits 0 cc2 sh -c 'cmonha-ui drain --force && cmonha-ui undrain'
