@@ -262,7 +262,7 @@ ask(struct world *world, int node)
 
 /* Models failover/vrrp_priority.c. */
 static void
-care_for_priority(struct host *host, int node)
+update_priority(struct host *host, int node)
 {
 	struct stickiness *stickiness = &host->watcher.stickiness;
 
@@ -320,7 +320,7 @@ run_watcher(struct world *world, int node)
 	if (!watches(host))
 		return false;
 	if (adjusts_priority(host))
-		care_for_priority(host, node);
+		update_priority(host, node);
 	asks = holders_question_is_due(&watcher->holders, is_active);
 	if (asks)
 		ask(world, node);
@@ -339,14 +339,15 @@ run_watcher(struct world *world, int node)
 }
 
 static void
-care_for_keepalived(struct world *world, int node)
+repair_keepalived(struct world *world, int node)
 {
 	struct host *host = &world->hosts[node];
 	const struct keepalived_facts facts = {.is_declared_fit = host->is_declared_fit,
 	    .is_in_fault = host->keepalived.state == FAULT,
 	    .is_active = host->keepalived.state == MASTER && host->vips,
 	    .misses_election = host->watcher.awaits_election && !works(host),
-	    .is_deaf = host->keepalived.is_deaf && host->keepalived.state != STOPPED};
+	    .has_new_interface =
+		host->keepalived.is_deaf && host->keepalived.state != STOPPED};
 	const char *verb = keepalived_care(&host->watcher.care, &facts);
 
 	if (verb && strcmp(verb, "try-restart") == 0)
@@ -525,7 +526,7 @@ world_tick(struct world *world, bool is_close)
 		}
 	for (int node = 0; node < NODES; node++)
 		if (watches(&world->hosts[node]))
-			care_for_keepalived(world, node);
+			repair_keepalived(world, node);
 	settle(world, is_close);
 }
 

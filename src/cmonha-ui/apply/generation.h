@@ -12,8 +12,10 @@
 #include "deploy/machine.h"
 
 /*
- * So many generations are kept, and older ones on both sides of each change among so
- * many configurations; see generation_find_change().
+ * The latest generations are kept, up to this number. Upgrades and repairs make
+ * generations too, and must not push out what a rollback needs. So for each of the
+ * latest changes of the configuration, the generations before and after it stay as
+ * well; see generation_find_change().
  */
 #define GENERATIONS_KEPT 10
 
@@ -122,10 +124,10 @@ int generation_begin(
 int generation_use(const struct machine *machine, int number, const struct plan *plan);
 
 /*
- * Closes the copies that may have a password to other accounts, also those of earlier
- * versions. No apply may be under way or interrupted.
+ * Makes the copies that may have a password unreadable for other accounts, also those
+ * of earlier versions. No apply may be under way or interrupted.
  */
-void generation_close_copies(const struct machine *machine, int current);
+void generation_protect_copies(const struct machine *machine, int current);
 
 /*
  * Makes generation `number` final, and deletes the generations that are later or too

@@ -145,11 +145,11 @@ replace_keepalived(const struct machine *machine)
 {
 	pid_t pid = systemd_main_pid(SERVICE_KEEPALIVED);
 	/* An earlier update has left it to the inspection already. */
-	int patience = pending_restart_read(machine->root) == pid ? 0 : TURN_MS;
+	int wait_ms = pending_restart_read(machine->root) == pid ? 0 : TURN_MS;
 
 	if (pending_restart_write(machine->root, pid) < 0)
 		return -1;
-	if (wait_for_turn(machine, patience))
+	if (wait_for_turn(machine, wait_ms))
 		return restart_keepalived(machine);
 	log_info(
 	    "%s will be restarted automatically, once another node holds the virtual IP",

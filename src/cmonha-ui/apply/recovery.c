@@ -121,7 +121,7 @@ derive_state(const struct machine *machine)
 		    !machine_has(machine, plan.files[i].target))
 			result = managed_file_install(machine, &plan.files[i], false);
 	/* This is not left to the apply, because that of an upgrade may be refused. */
-	generation_close_copies(machine, number);
+	generation_protect_copies(machine, number);
 	return result;
 }
 

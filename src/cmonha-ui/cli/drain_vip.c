@@ -84,13 +84,13 @@ answer_stranded_writes(clock_ms_t replies_end)
 
 /*
  * Ends the write requests that the virtual IPs have left behind. Returns the node that
- * takes those addresses within `patience_ms`, or NULL.
+ * takes those addresses within `wait_ms`, or NULL.
  */
 static const char *
 complete_handover(const struct context *context, const struct vrrp_instance *instance,
-    clock_ms_t replies_end, int patience_ms)
+    clock_ms_t replies_end, int wait_ms)
 {
-	clock_ms_t deadline = clock_now() + patience_ms;
+	clock_ms_t deadline = clock_now() + wait_ms;
 	const char *holder = wait_for_holder(context, replies_end);
 
 	if (!handover_is_holder(instance)) {

@@ -10,7 +10,7 @@
 #include "certificate/pem_bundle.h"
 #include "remote/agent_command.h"
 #include "remote/prompt.h"
-#include "remote/refusal.h"
+#include "remote/ssh_failure.h"
 #include "remote/ssh_route.h"
 
 /*
@@ -95,7 +95,7 @@ give_up(struct session *session, int error)
 	AUTO(text) quote = {0};
 
 	disconnect(session, has_ended ? CLOSE_MS : 0);
-	refusal_quote(&session->said, &quote);
+	ssh_failure_quote(&session->said, &quote);
 	if (has_ended && quote.length)
 		session->fault =
 		    format_string("the connection was lost (%s)", quote.data);
@@ -163,7 +163,7 @@ explain_silence(struct session *session, const struct ssh_route *route, int erro
 		return copy_string("the login was interrupted");
 	/* The last line may lack its newline. */
 	text_add(&channel->other, &channel->received);
-	return refusal_explain(&(struct refusal){.route = route,
+	return ssh_failure_explain(&(struct ssh_failure){.route = route,
 	    .status = status,
 	    .has_timed_out = error == ETIMEDOUT,
 	    .is_under_sudo = route && ssh_route_is_under_sudo(),

@@ -197,6 +197,6 @@ sudo_run_agent(json_t *identity)
 	if (outcome == PROMPTS)
 		return fail(SUDO_ASKS_AGAIN,
 		    "sudo has refused the password, or wants a second one\n");
-	/* refusal.c recognizes sudo's own messages and exit status. */
+	/* ssh_failure.c recognizes sudo's own messages and exit status. */
 	return fail(EXIT_FAILURE, text_string(&sudo.said));
 }

@@ -13,7 +13,7 @@
 #include <sysexits.h>
 
 /*
- * These exit statuses tell refusal.c why the agent has not become root. No command
+ * These exit statuses tell ssh_failure.c why the agent has not become root. No command
  * passes them on, so they are not among those of the manual.
  */
 #define SUDO_MISSING    EX_NOPERM

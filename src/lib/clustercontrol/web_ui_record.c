@@ -25,7 +25,7 @@ web_ui_record_read(const char *root, struct web_ui_record *record)
 	snprintf(record->state, sizeof(record->state), "%s", state);
 	snprintf(
 	    record->server_name, sizeof(record->server_name), "%s", name ? name : "");
-	record->is_astray = text_find_directive(&content, "astray") != NULL;
+	record->needs_action = text_find_directive(&content, "astray") != NULL;
 	record->is_confirmed = text_find_directive(&content, "confirmed") != NULL;
 	if (pid && !value_number(pid, 1, PID_LAST, &number))
 		record->stale_pid = (int)number;
@@ -35,7 +35,7 @@ void
 web_ui_record_write(const struct web_ui_record *record, struct text *content)
 {
 	text_addf(content, "%s\n", record->state);
-	if (record->is_astray)
+	if (record->needs_action)
 		text_addf(content, "astray yes\n");
 	if (record->is_confirmed)
 		text_addf(content, "confirmed yes\n");

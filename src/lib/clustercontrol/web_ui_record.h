@@ -15,8 +15,8 @@
 
 struct web_ui_record {
 	char state[384]; /* WEB_UI_FOLLOWS, or why it does not; "": not known */
-	/* The web UI could follow the leader, so an administrator needs to act. */
-	bool is_astray;
+	/* The web UI does not follow the leader although it could. */
+	bool needs_action;
 	/*
 	 * The web UI has loaded its file on request. Some versions recorded the state
 	 * without asking it.

@@ -39,7 +39,8 @@ server_list_backend(const struct server_list *servers, const struct forward *for
 }
 
 /*
- * The backend for TLS has no id: its servers track those of the forward's own backend.
+ * A copy of an earlier haproxy.cfg has a further backend for each forward, without an
+ * id. Its servers track those of the forward's own backend.
  */
 static bool
 tracks(const struct haproxy_server *server, const char *backend)

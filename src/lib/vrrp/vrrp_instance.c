@@ -50,7 +50,7 @@ set(struct vrrp_instance *instance, const char *key, const char *value)
 	else if (streq(key, "advert_int"))
 		instance->interval = thousandths;
 	else if (streq(key, "down_timer_adverts"))
-		instance->patience = thousandths / 1000;
+		instance->missed_adverts = thousandths / 1000;
 }
 
 void
@@ -61,7 +61,7 @@ vrrp_instance_parse(const char *configuration, struct vrrp_instance *instance)
 
 	/* These are the defaults of keepalived.conf(5). */
 	*instance =
-	    (struct vrrp_instance){.version = 2, .interval = 1000, .patience = 3};
+	    (struct vrrp_instance){.version = 2, .interval = 1000, .missed_adverts = 3};
 	FOR_EACH_LINE (line, configuration) {
 		char key[WORD_MAX] = "", value[WORD_MAX] = "";
 
@@ -84,7 +84,7 @@ vrrp_instance_parse(const char *configuration, struct vrrp_instance *instance)
 	}
 	if (instance->advertised.at[0].family == AF_INET6)
 		instance->version = 3;
-	if (!instance->router_id || !instance->interval || !instance->patience ||
+	if (!instance->router_id || !instance->interval || !instance->missed_adverts ||
 	    !instance->advertised.count)
 		instance->vips.count = 0;
 }

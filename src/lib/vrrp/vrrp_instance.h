@@ -25,7 +25,7 @@ struct vrrp_instance {
 	int router_id;
 	int version;        /* 2 or 3 */
 	int interval;       /* the advertisement interval in milliseconds */
-	int patience;       /* missed advertisements before an election */
+	int missed_adverts; /* so many begin an election */
 	struct address own; /* unicast_src_ip; AF_UNSPEC: none */
 	/* `vips` has all virtual IPs, and `advertised` those that are not excluded. */
 	struct vrrp_addresses vips, advertised;

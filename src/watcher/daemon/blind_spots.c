@@ -18,7 +18,7 @@
 
 static const struct row {
 	const char *kind;
-	int patience; /* in seconds */
+	int grace_seconds;
 	const char *text, *remedy;
 } rows[BLIND_SPOTS] = {
     [BLIND_SPOT_VRRP_STATE] = {"unknown", BLIND_SPOT_SECONDS,
@@ -165,7 +165,7 @@ blind_spots_add_findings(const struct blind_spots *spots, json_t *findings)
 		if (spots->pid_file_seconds[service] >= BLIND_SPOT_SECONDS)
 			add_pid_file(service_row(service), findings);
 	for (enum blind_spot spot = 0; spot < BLIND_SPOTS; spot++)
-		if (spots->seconds[spot] >= rows[spot].patience)
+		if (spots->seconds[spot] >= rows[spot].grace_seconds)
 			finding_add(findings, rows[spot].kind, rows[spot].remedy, "%s",
 			    rows[spot].text);
 }

@@ -118,7 +118,7 @@ list_problems(const struct watched *now)
 		    found, "watch", NULL, "there is no interface %s", interface);
 	else if (!now->network.is_running)
 		finding_add(found, "watch", NULL, "interface %s is down", interface);
-	else if (watched_is_deaf(now))
+	else if (watched_has_new_interface(now))
 		finding_add(found, "watch", NULL,
 		    "interface %s was recreated, and keepalived has to be restarted",
 		    interface);

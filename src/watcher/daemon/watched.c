@@ -5,7 +5,7 @@
 #include "failover/holder_findings.h"
 
 bool
-watched_is_deaf(const struct watched *now)
+watched_has_new_interface(const struct watched *now)
 {
 	return now->started && now->network.number &&
 	       now->started != now->network.number;

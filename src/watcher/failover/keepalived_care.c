@@ -9,7 +9,7 @@ find_ailment(const struct keepalived_facts *facts)
 {
 	if (!facts->is_declared_fit)
 		return facts->is_active ? "the virtual IP has not been released" : NULL;
-	if (facts->is_deaf)
+	if (facts->has_new_interface)
 		return "its interface was recreated";
 	if (facts->misses_election)
 		return "this node has not taken over the released virtual IP";

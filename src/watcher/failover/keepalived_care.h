@@ -26,9 +26,9 @@ struct keepalived_facts {
 	bool is_declared_fit; /* by the file that it tracks */
 	bool is_in_fault;
 	bool is_active;
-	bool is_deaf;         /* its interface was made again */
-	bool misses_election; /* it stays a backup, though nobody has followed a
-				 resignation */
+	bool has_new_interface; /* its interface was made again */
+	bool misses_election;   /* it stays a backup, though nobody has followed a
+				   resignation */
 };
 
 /* Zeroed at first. */

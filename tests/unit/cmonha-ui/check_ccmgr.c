@@ -239,7 +239,7 @@ TEST(follows_only_when_loaded)
 	scratch_put(YAML, OWN "port: 1\n", 0644);
 	follow(true);
 	web_ui_record_read(rooted_machine.root, &note);
-	ck_assert(note.is_astray);
+	ck_assert(note.needs_action);
 	ck_assert_ptr_nonnull(strstr(note.state, "has not loaded"));
 	scratch_put("systemd/on/show." CCMGR_UNIT, "echo 42\n", 0644);
 	follow(false);

@@ -8,7 +8,7 @@
 #include "remote/agreement.h"
 #include "remote/bundle.h"
 #include "remote/channel.h"
-#include "remote/refusal.h"
+#include "remote/ssh_failure.h"
 #include "remote/sudo.h"
 #include "reported.h"
 #include "rooted.h"
@@ -178,8 +178,8 @@ TEST_EACH(refusal_is_quoted_with_the_advice_that_fits, COUNT_OF(refusals))
 
 	text_addf(&errors, "%s", refusals[_i].errors);
 	text_addf(&output, "%s", refusals[_i].output);
-	said = refusal_explain(
-	    &(struct refusal){.route = &(struct ssh_route){.host = "cc2"},
+	said = ssh_failure_explain(
+	    &(struct ssh_failure){.route = &(struct ssh_route){.host = "cc2"},
 		.status = refusals[_i].status,
 		.is_under_sudo = refusals[_i].is_under_sudo,
 		.errors = &errors,

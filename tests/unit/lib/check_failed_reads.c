@@ -5,7 +5,7 @@
 
 #include "descriptors.h"
 #include "history/summary.h"
-#include "s9s/refusals.h"
+#include "s9s/refused_logins.h"
 #include "scratch.h"
 
 TEST_CASE(all)
@@ -55,14 +55,14 @@ TEST(a_refusal_bars_any_login_until_it_can_be_read)
 {
 	static struct config config = {.root = scratch, .root_lists = true};
 	const struct login corrected = {.sum = 2};
-	AUTO(refusals) refusals = {0};
+	AUTO(refused_logins) refusals = {0};
 
 	scratch_put(STATE_DIRECTORY REFUSAL_NAME, "1\n", 0600);
-	refusals_init(&refusals, &config);
+	refused_logins_init(&refusals, &config);
 	descriptors_exhaust();
-	refusals_load(&refusals, &corrected);
+	refused_logins_load(&refusals, &corrected);
 	descriptors_restore();
 	ck_assert(refusals.at && refusals.sum == corrected.sum);
-	refusals_load(&refusals, &corrected);
+	refused_logins_load(&refusals, &corrected);
 	ck_assert_uint_eq(refusals.sum, 1);
 }

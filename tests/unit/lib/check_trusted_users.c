@@ -66,13 +66,13 @@ TEST(server_is_not_waited_for)
 {
 	is_away = true;
 	trusted_users_find(&users, &cluster);
-	users.patience = 10;
+	users.lookup_ms = 10;
 	ck_assert(!trusted_users_have(&users, PORT, REMOTE));
 	ck_assert(!trusted_users_have(&users, PORT, REMOTE));
 	ck_assert(trusted_users_are_late());
 	ck_assert_int_le(queries, 1);
 	is_away = false;
-	users.patience = PATIENCE;
+	users.lookup_ms = PATIENCE;
 	ck_assert(trusted_users_have(&users, PORT, REMOTE));
 	ck_assert(!trusted_users_have(&users, PORT, REMOTE + 1));
 }

@@ -30,7 +30,7 @@ TEST(among_others)
 	vrrp_instance_parse(full, &instance);
 	ck_assert_int_eq(instance.router_id, 51);
 	ck_assert_int_eq(instance.interval, 570);
-	ck_assert_int_eq(instance.patience, 7);
+	ck_assert_int_eq(instance.missed_adverts, 7);
 	ck_assert_uint_eq(instance.peers.count, 1);
 	ck_assert_uint_eq(instance.advertised.count, 2);
 	ck_assert_uint_eq(instance.vips.count, 3);

@@ -20,7 +20,7 @@ static void
 expect(bool stuck, bool deaf, const char *wanted)
 {
 	facts.is_in_fault = stuck;
-	facts.is_deaf = deaf;
+	facts.has_new_interface = deaf;
 	for (const char *at = wanted; *at; at++) {
 		const char *verb = keepalived_care(&care, &facts);
 		char done = !verb                                        ? '-'

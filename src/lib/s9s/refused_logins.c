@@ -1,4 +1,4 @@
-#include "s9s/refusals.h"
+#include "s9s/refused_logins.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -12,14 +12,14 @@
 static const char *const directories[] = {RUNTIME_DIRECTORY, STATE_DIRECTORY};
 
 void
-refusals_init(struct refusals *refusals, const struct config *config)
+refused_logins_init(struct refused_logins *refusals, const struct config *config)
 {
-	*refusals = (struct refusals){
+	*refusals = (struct refused_logins){
 	    .config = config, .others = json_object(), .accepted = NEVER};
 }
 
 void
-refusals_free(struct refusals *refusals)
+refused_logins_free(struct refused_logins *refusals)
 {
 	json_decref(refusals->others);
 }
@@ -42,8 +42,8 @@ stamp_files(const char *root)
  * remember a refusal. Only root can write to these directories.
  */
 static void
-store(
-    struct refusals *refusals, const char *name, const struct text *content, int64_t at)
+store(struct refused_logins *refusals, const char *name, const struct text *content,
+    int64_t at)
 {
 	const char *root = refusals->config->root;
 	const struct timespec date = {at / 1000, at % 1000 * 1000000};
@@ -64,7 +64,7 @@ store(
 }
 
 static void
-store_sum(struct refusals *refusals, const char *name, uint64_t sum, int64_t at)
+store_sum(struct refused_logins *refusals, const char *name, uint64_t sum, int64_t at)
 {
 	AUTO(text) content = {0};
 
@@ -73,7 +73,7 @@ store_sum(struct refusals *refusals, const char *name, uint64_t sum, int64_t at)
 }
 
 static void
-store_others(struct refusals *refusals)
+store_others(struct refused_logins *refusals)
 {
 	AUTO(text) content = {0};
 
@@ -82,7 +82,7 @@ store_others(struct refusals *refusals)
 }
 
 static void
-store_accepted(struct refusals *refusals, const struct login *login)
+store_accepted(struct refused_logins *refusals, const struct login *login)
 {
 	refusals->accepted_sum = login->sum;
 	store_sum(refusals, ACCEPTED_NAME, login->sum, clock_wall());
@@ -106,7 +106,7 @@ recall(const char *root, const char *name)
 
 /* Unchanged files are not read again, as they may lack what could not be written. */
 void
-refusals_load(struct refusals *refusals, const struct login *login)
+refused_logins_load(struct refused_logins *refusals, const struct login *login)
 {
 	const struct config *config = refusals->config;
 	AUTO_FREE char *sum = NULL, *others = NULL, *accepted = NULL;
@@ -142,7 +142,7 @@ refusals_load(struct refusals *refusals, const struct login *login)
 }
 
 void
-refusals_note_refusal(struct refusals *refusals, const struct login *login)
+refused_logins_note_refusal(struct refused_logins *refusals, const struct login *login)
 {
 	refusals->at = clock_wall();
 	refusals->sum = login->sum;
@@ -150,7 +150,7 @@ refusals_note_refusal(struct refusals *refusals, const struct login *login)
 }
 
 void
-refusals_forget(struct refusals *refusals)
+refused_logins_forget(struct refused_logins *refusals)
 {
 	const struct config *config = refusals->config;
 	bool has_changed = false;
@@ -174,15 +174,16 @@ refusals_forget(struct refusals *refusals)
 }
 
 void
-refusals_note_success(struct refusals *refusals, const struct login *login)
+refused_logins_note_success(struct refused_logins *refusals, const struct login *login)
 {
-	refusals_forget(refusals);
+	refused_logins_forget(refusals);
 	if (refusals->accepted_sum != login->sum)
 		store_accepted(refusals, login);
 }
 
 bool
-refusals_has_worked(const struct refusals *refusals, const struct login *login)
+refused_logins_has_worked(
+    const struct refused_logins *refusals, const struct login *login)
 {
 	return !refusals->at && refusals->accepted_sum == login->sum;
 }
@@ -193,7 +194,8 @@ refusals_has_worked(const struct refusals *refusals, const struct login *login)
  * agree.
  */
 bool
-refusals_note_node(struct refusals *refusals, const char *name, const json_t *status)
+refused_logins_note_node(
+    struct refused_logins *refusals, const char *name, const json_t *status)
 {
 	const json_t *refusal = member(status, "s9s.refusal");
 	json_int_t at = member_integer(refusal, "at_ms");
@@ -218,7 +220,7 @@ refusals_note_node(struct refusals *refusals, const char *name, const json_t *st
  * may be one of the new password.
  */
 void
-refusals_note_bar(struct refusals *refusals, const struct login *login)
+refused_logins_note_bar(struct refused_logins *refusals, const struct login *login)
 {
 	const char *name;
 	json_t *other;
@@ -232,8 +234,8 @@ refusals_note_bar(struct refusals *refusals, const struct login *login)
 }
 
 bool
-refusals_is_corrected(
-    const struct refusals *refusals, const char *name, const struct login *login)
+refused_logins_is_corrected(
+    const struct refused_logins *refusals, const char *name, const struct login *login)
 {
 	json_int_t barred =
 	    member_integer(json_object_get(refusals->others, name), "barred");

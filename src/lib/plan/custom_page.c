@@ -1,4 +1,4 @@
-#include "plan/own_page.h"
+#include "plan/custom_page.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -35,7 +35,7 @@ needs_repair(const struct text *saved)
 }
 
 void
-own_page_repair(const struct text *saved, struct text *repaired)
+custom_page_repair(const struct text *saved, struct text *repaired)
 {
 	AUTO(text) page = {0};
 	const char *body;

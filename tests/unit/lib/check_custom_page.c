@@ -1,4 +1,4 @@
-#include "plan/own_page.h"
+#include "plan/custom_page.h"
 #include "unit.h"
 
 #define STATUS "HTTP/1.0 503 No leader"
@@ -30,7 +30,7 @@ TEST_EACH(is_repaired_only_if_necessary, COUNT_OF(pages))
 	AUTO(text) saved = {0}, repaired = {0};
 
 	text_addf(&saved, "%s", pages[_i].saved);
-	own_page_repair(&saved, &repaired);
+	custom_page_repair(&saved, &repaired);
 	ck_assert_str_eq(text_string(&repaired), pages[_i].repaired);
 }
 
@@ -40,6 +40,6 @@ TEST(a_binary_body_stays)
 	AUTO(text) saved = {0}, repaired = {0};
 
 	text_add_bytes(&saved, page, sizeof(page) - 1);
-	own_page_repair(&saved, &repaired);
+	custom_page_repair(&saved, &repaired);
 	ck_assert_uint_eq(repaired.length, 0);
 }

@@ -2,12 +2,12 @@
  * Explains why an agent has sent no greeting. It quotes ssh, sudo or the remote shell,
  * and gives advice only if the cause is recognized. The module is pure.
  */
-#ifndef CMONHA_REMOTE_REFUSAL_H
-#define CMONHA_REMOTE_REFUSAL_H
+#ifndef CMONHA_REMOTE_SSH_FAILURE_H
+#define CMONHA_REMOTE_SSH_FAILURE_H
 
 #include "remote/ssh_route.h"
 
-struct refusal {
+struct ssh_failure {
 	const struct ssh_route *route; /* the route; NULL for this host's agent */
 	int status;                    /* the child's exit status; -1 if unknown */
 	bool has_timed_out;
@@ -16,11 +16,11 @@ struct refusal {
 };
 
 /* Returns one printable line, which the caller frees. */
-char *refusal_explain(const struct refusal *refusal);
+char *ssh_failure_explain(const struct ssh_failure *failure);
 
 /*
  * Appends the last few lines of `said`, which hold the reason, as one printable line.
  */
-void refusal_quote(const struct text *said, struct text *quote);
+void ssh_failure_quote(const struct text *said, struct text *quote);
 
 #endif

@@ -21,12 +21,12 @@
  * The module also remembers which login has last worked. Root's record is kept in
  * files, and the caller holds the poller's lock.
  */
-#ifndef CMONHA_S9S_REFUSALS_H
-#define CMONHA_S9S_REFUSALS_H
+#ifndef CMONHA_S9S_REFUSED_LOGINS_H
+#define CMONHA_S9S_REFUSED_LOGINS_H
 
 #include "s9s/client.h"
 
-struct refusals {
+struct refused_logins {
 	const struct config *config;
 	/*
 	 * This node's login was refused then, in ms since the Epoch; 0 if it was not.
@@ -48,36 +48,40 @@ struct refusals {
 	uint64_t stamp;
 };
 
-void refusals_init(struct refusals *refusals, const struct config *config);
-void refusals_free(struct refusals *refusals);
+void refused_logins_init(struct refused_logins *refusals, const struct config *config);
+void refused_logins_free(struct refused_logins *refusals);
 
 /* Reads what other processes have recorded. `login` is the one that s9s would use. */
-void refusals_load(struct refusals *refusals, const struct login *login);
+void refused_logins_load(struct refused_logins *refusals, const struct login *login);
 
-void refusals_note_refusal(struct refusals *refusals, const struct login *login);
-void refusals_note_success(struct refusals *refusals, const struct login *login);
+void
+refused_logins_note_refusal(struct refused_logins *refusals, const struct login *login);
+void
+refused_logins_note_success(struct refused_logins *refusals, const struct login *login);
 
 /* Stops counting all refusals so far, as a successful login does. */
-void refusals_forget(struct refusals *refusals);
+void refused_logins_forget(struct refused_logins *refusals);
 
 /* Returns whether CMON has accepted this login, and has refused none here since. */
-bool refusals_has_worked(const struct refusals *refusals, const struct login *login);
+bool refused_logins_has_worked(
+    const struct refused_logins *refusals, const struct login *login);
 
 /*
  * Reads the refusal in the /status of the node `name`, which is NULL if that node has
  * not answered. Returns whether a refusal of that node counts.
  */
-bool
-refusals_note_node(struct refusals *refusals, const char *name, const json_t *status);
+bool refused_logins_note_node(
+    struct refused_logins *refusals, const char *name, const json_t *status);
 
 /* Notes that the refusals of other nodes keep this login from being tried. */
-void refusals_note_bar(struct refusals *refusals, const struct login *login);
+void
+refused_logins_note_bar(struct refused_logins *refusals, const struct login *login);
 
 /*
  * Returns whether the password has been changed since the refusal of the node `name`
  * first kept it from being tried.
  */
-bool refusals_is_corrected(
-    const struct refusals *refusals, const char *name, const struct login *login);
+bool refused_logins_is_corrected(
+    const struct refused_logins *refusals, const char *name, const struct login *login);
 
 #endif

@@ -1,4 +1,4 @@
-#include "remote/refusal.h"
+#include "remote/ssh_failure.h"
 
 #include "base/value.h"
 #include "remote/agent_command.h"
@@ -83,7 +83,7 @@ static const struct cause {
 };
 
 void
-refusal_quote(const struct text *said, struct text *quote)
+ssh_failure_quote(const struct text *said, struct text *quote)
 {
 	size_t left = 0;
 
@@ -112,12 +112,13 @@ find_cause(int status, const char *quote)
 }
 
 static void
-add_advice(const struct refusal *refusal, const struct cause *cause, struct text *line)
+add_advice(
+    const struct ssh_failure *failure, const struct cause *cause, struct text *line)
 {
-	const struct ssh_route *route = refusal->route;
+	const struct ssh_route *route = failure->route;
 	const char *host = cause->advice ? strstr(cause->advice, "HOST") : NULL;
 
-	if (refusal->is_under_sudo && cause->is_of_login)
+	if (failure->is_under_sudo && cause->is_of_login)
 		text_addf(line,
 		    "; under sudo this is root's ssh: to use your own, leave sudo out");
 	else if (route && route->forgets_keys && streq(cause->words, UNKNOWN_KEY))
@@ -133,26 +134,26 @@ add_advice(const struct refusal *refusal, const struct cause *cause, struct text
 }
 
 char *
-refusal_explain(const struct refusal *refusal)
+ssh_failure_explain(const struct ssh_failure *failure)
 {
 	AUTO(text) quote = {0};
 	struct text line = {0};
 	const struct cause *cause;
 
-	refusal_quote(refusal->errors, &quote);
-	cause = find_cause(refusal->status, text_string(&quote));
+	ssh_failure_quote(failure->errors, &quote);
+	cause = find_cause(failure->status, text_string(&quote));
 	/*
 	 * A forced command, or a shell that refuses logins, prints to standard output.
 	 */
 	if (!cause->advice)
-		refusal_quote(refusal->output, &quote);
+		ssh_failure_quote(failure->output, &quote);
 	text_addf(&line, "%s",
-	    refusal->has_timed_out ? "it did not answer in time" : cause->what);
+	    failure->has_timed_out ? "it did not answer in time" : cause->what);
 	if (quote.length)
 		text_addf(&line, " (%s)", quote.data);
-	else if (refusal->status >= 0)
+	else if (failure->status >= 0)
 		text_addf(&line, " (it exited with status %d, and said nothing)",
-		    refusal->status);
-	add_advice(refusal, cause, &line);
+		    failure->status);
+	add_advice(failure, cause, &line);
 	return line.data;
 }
