@@ -343,6 +343,7 @@ repair_keepalived(struct world *world, int node)
 {
 	struct host *host = &world->hosts[node];
 	const struct keepalived_facts facts = {.is_declared_fit = host->is_declared_fit,
+	    .lacks_address = has(host, NO_ADDRESS),
 	    .is_in_fault = host->keepalived.state == FAULT,
 	    .is_active = host->keepalived.state == MASTER && host->vips,
 	    .misses_election = host->watcher.awaits_election && !works(host),

@@ -132,7 +132,9 @@ list_problems(const struct watched *now)
 	if (now->fitness.reason)
 		finding_add(found, "watch", NULL, MAY_NOT_HOLD, now->fitness.reason);
 	else
-		finding_add(found, "watch", NULL, "keepalived is in the state FAULT");
+		finding_add(found, "watch",
+		    "see \"journalctl -u cmonha-ui-keepalived\" for the cause, such as an interface or a script that your keepalived.conf tracks",
+		    "keepalived is in the state FAULT");
 	return found;
 }
 

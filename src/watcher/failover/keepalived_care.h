@@ -12,7 +12,9 @@
  *
  * For example, cc2 boots, and gets its address by DHCP at 0 s, after keepalived has
  * started. At 1 s keepalived is still in the FAULT state, and is reloaded. If that does
- * not help, it is restarted at 3 s, and again after pauses that double up to a minute.
+ * not help, it is restarted at 3 s. After that it is left alone, since the site's
+ * own track_interface or track_script may be the cause. The other ailments get restarts
+ * after pauses that double up to a minute.
  *
  * The module does no I/O and reads no clock, so that tests/model can explore all its
  * states.
@@ -22,7 +24,11 @@
 
 #include <stdbool.h>
 
+/* After so long without that ailment, a FAULT state gets its two attempts again. */
+#define KEEPALIVED_CALM_SECONDS 15
+
 struct keepalived_facts {
+	bool lacks_address;   /* so the next FAULT state is a new one */
 	bool is_declared_fit; /* by the file that it tracks */
 	bool is_in_fault;
 	bool is_active;
@@ -36,12 +42,13 @@ struct keepalived_care {
 	const char *ailment; /* a sentence; NULL: nothing is wrong */
 	int pause;           /* seconds before the next try */
 	int seconds;         /* since the last one */
+	int attempts;        /* to end the FAULT state */
+	int calm_seconds;    /* since keepalived has left that state */
 };
 
 /*
  * What systemctl is to do with keepalived, or NULL; to be called once a second. Nothing
- * is done in the first second, in which keepalived may still follow; then again with
- * growing pauses, up to a minute, as long as it does not help.
+ * is done in the first second, in which keepalived may still follow.
  */
 const char *
 keepalived_care(struct keepalived_care *care, const struct keepalived_facts *facts);

@@ -37,19 +37,36 @@ TEST_CASE(keepalived_care)
 	tcase_add_checked_fixture(tcase, begin, NULL);
 }
 
-/* The address has come back: first a reload, then a restart, then ever more seldom. */
+/* A site's track_interface may be the cause, which no further attempt would help. */
 TEST(stuck_in_fault)
 {
-	int restarts = 0;
-
 	expect(false, false, "-----");
-	expect(true, false, "-L-R---R-------R");
-	for (int i = 0; i < 3600; i++)
-		restarts += keepalived_care(&care, &facts) != NULL;
-	ck_assert_int_le(restarts, 62);
-	ck_assert_int_ge(restarts, 59);
-	expect(false, false, "-");
 	expect(true, false, "-L-R");
+	for (int i = 0; i < 3600; i++)
+		expect(true, false, "-");
+}
+
+TEST(the_attempts_do_not_start_the_count_again)
+{
+	expect(true, false, "-L");
+	expect(false, false, "-");
+	expect(true, false, "-R");
+	expect(false, false, "-----");
+	expect(true, false, "----------");
+	expect(true, true, "-R");
+	expect(true, false, "----------");
+}
+
+TEST(a_later_fault_gets_new_attempts)
+{
+	expect(true, false, "-L-R--");
+	for (int i = 0; i < KEEPALIVED_CALM_SECONDS; i++)
+		expect(false, false, "-");
+	expect(true, false, "-L-R--");
+	facts = (struct keepalived_facts){.lacks_address = true};
+	expect(true, false, "-");
+	facts = (struct keepalived_facts){.is_declared_fit = true};
+	expect(true, false, "-L-R--");
 }
 
 TEST(another_interface)
