@@ -43,14 +43,6 @@ enum apply_result transaction_commit(const struct machine *machine, struct scope
 enum apply_result
 apply_plan(const struct machine *machine, struct scope *scope, const struct plan *plan);
 
-/*
- * Has HAProxy, keepalived and nft test the files of `plan` that differ from
- * `installed`, which are in the directory under their short names. 0, or -1 after a
- * message.
- */
-int apply_validate(const struct machine *machine, const char *directory,
-    const struct plan *installed, const struct plan *plan);
-
 struct difference {
 	const char *target;
 	const struct text *before; /* NULL: the file does not exist */

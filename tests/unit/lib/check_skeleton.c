@@ -107,6 +107,7 @@ TEST(everything)
 	set("ui", "shared_login", "no");
 	set("ui", "rpc_address", "yes");
 	set("ui", "redirect_81", "no");
+	set("ui", "fragments", "yes");
 	set("check", "server", "systemd");
 	set("check", "source", "s9s");
 	set("check", "interval", "2s");
@@ -131,7 +132,7 @@ TEST(everything)
 	    "client_connections=off\nrequest_timeout=5s\nstats_bind=node\n"
 	    "stats_admin=yes\nkey=/etc/ui.key\nshared_login=no\nrpc_address=yes\n"
 	    "tls_ciphers=HIGH\ntls_min_version=1.3\ntrusted_proxies=192.0.2.9\n"
-	    "redirect_81=no\n"
+	    "redirect_81=no\nfragments=yes\n"
 	    "[check]\nport=9999\nserver=systemd\nsource=s9s\ninterval=2s\n"
 	    "deadline=3s\nquorum=no\nrpc_port=9511\nallow=192.0.2.0/24\n"
 	    "listener_users=a, 5\ns9s_home=/srv\nservices_line=no\n"

@@ -13,6 +13,8 @@ cmonha_ui_forward: null
 cmonha_ui_follow: null
 cmonha_ui_certificate: null
 cmonha_ui_shared_login: null
+cmonha_ui_haproxy_rules: null
+cmonha_ui_haproxy_global: null
 
 cmonha_ui_certificate_key: ''
 cmonha_ui_certificate_names: []

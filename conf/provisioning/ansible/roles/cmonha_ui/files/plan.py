@@ -25,8 +25,10 @@ CONFIG = "/etc/cmonha-ui/"
 STATE = "/var/lib/cmonha-ui/"
 SELF_SIGNED = CONFIG + "certificate.pem"
 PASSWORDS = CONFIG + "stats.passwords"
+FRAGMENTS = {"haproxy_rules": CONFIG + "templates/haproxy-rules.cfg",
+             "haproxy_global": CONFIG + "templates/haproxy-global.cfg"}
 # These keys of [ui] keep the cluster's values unless a variable sets them.
-KEPT = ("forward", "follow", "certificate", "key", "shared_login")
+KEPT = ("forward", "follow", "certificate", "key", "shared_login", "fragments")
 # Nodes that differ in these keys, or in the nodes that they know, report each other until all have had their turn.
 SHARED = {"cluster": ("vip", "virtual_router_id", "vrrp_version", "advert_interval"), "check": ("port",),
           "node": ("address", "roles")}
@@ -113,6 +115,8 @@ def read_variables(given: dict[str, Any]) -> dict[str, Any]:
         request["forward"] = ""
     names = convert("certificate_names", given["certificate_names"] or [], validation.check_type_list, "a list")
     request["certificate_names"] = [str(name).strip() for name in names]
+    # A fragment's text may be a secret, so the request only says whether it is empty. None keeps the nodes' file.
+    request["fragments"] = {name: has_lines for name, has_lines in given["fragments"].items() if has_lines is not None}
     request["settings"] = convert("settings", given["settings"] or {}, validation.check_type_dict, "a dictionary")
     return request
 
@@ -319,6 +323,8 @@ class Planner:
             given.update(certificate=CONFIG + "ui.crt", key=CONFIG + "ui.key" if request["certificate_key"] else "")
         elif request["certificate"] is not None or "certificate" in settings:
             given.update(certificate=SELF_SIGNED if request["certificate"] else "", key="")
+        if any(request["fragments"].values()):
+            given["fragments"] = "yes"
         given.update(settings)
         if not self.sources and not can_share_logins({**inherited, **given}):
             inherited.pop("shared_login", None)
@@ -431,7 +437,8 @@ class Planner:
         if not self.host.fact("is_applied") and not self.host.fact("templates"):
             for source in self.staying_sources()[:1]:
                 for path, mode in source.fact("templates").items():
-                    self.copy(source, [path], mode)
+                    if path not in (FRAGMENTS[name] for name in self.request["fragments"]):
+                        self.copy(source, [path], mode)
         text = "".join(f"\n[{name}]\n" + "".join(f"{key} = {value}\n" for key, value in keys.items())
                        for name, keys in sections.items())
         return {
@@ -439,6 +446,8 @@ class Planner:
             # A new node cannot be well before its controller has joined the others.
             "trial": self.make_trial(sections) if self.host.fact("is_applied") else None,
             "must_apply": bool(self.copies),
+            "fragments": [{"variable": "cmonha_ui_" + name, "path": FRAGMENTS[name], "has_lines": has_lines}
+                          for name, has_lines in self.request["fragments"].items()],
             "certificate_files": [self.request[name] for name in ("certificate", "certificate_key")
                                   if is_file(self.request[name])],
             # The key may also be on the node already.

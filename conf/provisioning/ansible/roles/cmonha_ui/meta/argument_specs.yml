@@ -67,6 +67,14 @@ argument_specs:
           - Set it for one play only. That play applies the cluster file on every node, and so starts services that were stopped.
         type: bool
         default: false
+      cmonha_ui_haproxy_rules:
+        description:
+          - The lines of the fragment haproxy-rules.cfg, which cmonha-ui-templates(5) describes. The role then writes C(fragments = yes).
+          - An empty string removes the fragment. By default the nodes keep what they have.
+        type: raw
+      cmonha_ui_haproxy_global:
+        description: The same for the fragment haproxy-global.cfg.
+        type: raw
       cmonha_ui_shared_login:
         description:
           - Whether users stay logged in when a node fails.

@@ -28,6 +28,27 @@
   loop_control:
     loop_var: __cmonha_ui_copy
 
+- name: Make the directory for the fragments
+  ansible.builtin.file:
+    path: /etc/cmonha-ui/templates
+    state: directory
+    mode: '0755'
+  when: __cmonha_ui_plan.fragments | selectattr('has_lines') | list != []
+
+- name: Write the fragments
+  ansible.builtin.copy:
+    content: "{{ lookup('ansible.builtin.vars', item.variable) }}"
+    dest: '{{ item.path }}'
+    mode: '0600'
+  loop: "{{ __cmonha_ui_plan.fragments | selectattr('has_lines') | list }}"
+  diff: false
+
+- name: Remove the fragments that are empty
+  ansible.builtin.file:
+    path: '{{ item.path }}'
+    state: absent
+  loop: "{{ __cmonha_ui_plan.fragments | rejectattr('has_lines') | list }}"
+
 - name: What must not show its output
   block:
     - name: Write the passwords of the cluster page
