@@ -80,9 +80,14 @@ class Controller:
     def _ask(self, path: str, body: bytes) -> Reply:
         connection, extensions = self._connection(), {}
         try:
-            headers = {"Content-Type": "application/json", "Cookie": self._cookie}
+            headers = {"Content-Type": "application/json", "Cookie": self._cookie, "User-Agent": "Go-http-client/1.1"}
             connection.request("POST", path, body, headers)
             response = connection.getresponse()
+            # Go's client follows this redirect with the same body.
+            if response.status == 307:
+                response.read()
+                connection.request("POST", response.headers["Location"], body, headers)
+                response = connection.getresponse()
             extensions = {name: text for name, text in response.getheaders() if name.lower().startswith("x-")}
             reply = json.loads(response.read())
         except (OSError, http.client.HTTPException, ValueError) as error:

@@ -125,7 +125,8 @@ class Habits(WithCluster):
                     self.assertRaises(ssl.SSLError, connection.recv, 1)
 
     def test_delays(self) -> None:
-        for habit, action in ("delay=150", self.cc1.ping), ("handshake-delay=150", lambda: self.cc1.connect().close()):
+        for habit, action in (("delay=150", self.cc1.ping), ("handshake-delay=150", lambda: self.cc1.connect().close()),
+                              ("login-delay=150", lambda: log_in(self.cc1, "secret"))):
             self.cc1.do("habit", "reset", habit)
             began = time.monotonic()
             action()
