@@ -13,7 +13,7 @@ import http.server, pathlib, socket, time
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         begin = time.monotonic()
-        while self.path == "/" and time.monotonic() - begin < int(pathlib.Path("/run/delay").read_text() or 0):
+        while self.path == "/" and time.monotonic() - begin < float(pathlib.Path("/run/delay").read_text() or 0):
             time.sleep(0.2)
         self.send_response(200 if self.path == "/" else 401)
         self.end_headers()
@@ -33,6 +33,7 @@ is_shown() { reports "$1" .shown; }
 is_slow() { reports "$1" '.shown and any(.problems[]; .kind == "forward" and (.text | contains("keeps its users")))'; }
 gets_page_of() { host exec client curl -fsk -m 20 "https://$VIP:81/" | grep -x "$1"; }
 monitoring_says() { host exec cc2 cmonha-ui status --cluster --monitoring | tee monitoring | grep "^CMONHA $1"; }
+outages() { host exec cc2 cmonha-ui history --since 1h | grep -c 'nobody was served'; }
 # lasts SECONDS COMMAND…
 lasts() {
 	end=$(($(date +%s) + $1))
@@ -49,12 +50,15 @@ for node in $NODES; do host exec "$node" python3 -IB "$PWD/web-ui.py" 2>/dev/nul
 # Only the leader's web UI is usable, as with ClusterControl 2.3.4.
 apply_with ui.show=leader
 eventually "all is well" monitoring_says OK
+outages >before
 delay 5 cc1
 eventually "the slow leader reports that it keeps its users" is_slow cc1
 is "it keeps them" lasts 8 is_shown cc1
 is "they get their page" gets_page_of cc1
 eventually "monitoring only warns" monitoring_says WARNING
 is "it goes on only warning" lasts 8 monitoring_says WARNING
+outages >after
+same before after
 delay 1000 cc1
 eventually "monitoring is critical when the page never comes" monitoring_says CRITICAL
 is "the leader still keeps its users" is_slow cc1
@@ -63,11 +67,14 @@ eventually "all is well again" monitoring_says OK
 
 # All web UIs are usable.
 apply_with ui.show=any
+delay 1.5 cc3
 delay 1000 cc1 cc2
 for node in cc1 cc2; do eventually "the hung web UI of $node loses its users" not is_shown $node; done
 is "they stay away" lasts 12 not is_shown cc1
 is "users get the page of the third node" gets_page_of cc3
 eventually "monitoring warns" monitoring_says WARNING
+delay 2.5 cc3
+eventually "a peer that needs more than 2 s relieves nobody" is_slow cc1
 delay 5 cc1 cc2 cc3
 for node in $NODES; do eventually "$node has users when all nodes are slow" is_slow "$node"; done
 is "users get a page" gets_page_of 'cc[1-3]'
