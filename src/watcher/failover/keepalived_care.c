@@ -14,7 +14,7 @@ find_ailment(const struct keepalived_facts *facts)
 	if (facts->has_new_interface)
 		return "its interface was recreated";
 	if (facts->misses_election)
-		return "this node has not taken over the released virtual IP";
+		return "this node has not taken over the virtual IP, which no other node advertises";
 	return facts->is_in_fault ? stuck : NULL;
 }
 

@@ -33,8 +33,7 @@ struct keepalived_facts {
 	bool is_in_fault;
 	bool is_active;
 	bool has_new_interface; /* its interface was made again */
-	bool misses_election;   /* it stays a backup, though nobody has followed a
-				   resignation */
+	bool misses_election;   /* it stays a backup, though nobody advertises */
 };
 
 /* Zeroed at first. */

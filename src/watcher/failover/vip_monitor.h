@@ -63,9 +63,9 @@ struct vip_monitor {
 	 */
 	clock_ms_t handover;
 	/*
-	 * When the active node resigns, another must have taken over by this time. If
-	 * none has, this node's keepalived hangs, and is restarted. The time is 0 while
-	 * no election is awaited.
+	 * If the active node resigns or falls silent, another must have taken over by
+	 * this time. If none has, this node's keepalived hangs, and is restarted. The
+	 * time is 0 until an advertisement has arrived in keepalived's present state.
 	 */
 	clock_ms_t election_due;
 	/*
