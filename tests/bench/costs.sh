@@ -15,6 +15,24 @@ settle_together() {
 	fi
 }
 
+# The web UI makes a TLS handshake for every second read, so its key exchange decides much of the CPU time. For a moment OpenSSL
+# takes the place of a follower's controller, and shows what it agrees on with the web UI.
+note_key_exchange() {
+	local node server
+	wait_until 30 "$LAB" leader || die "no leader"
+	node=$(random_other "$("$LAB" leader)")
+	wait_until 30 node_exec "$node" curl -sfk https://127.0.0.1/node.txt || die "the web UI of $node does not answer"
+	node_exec "$node" systemctl stop cmon
+	node_exec "$node" timeout 5 openssl s_server -accept 9501 -www -trace -cert /usr/share/ccmgr/server.crt \
+		-key /usr/share/ccmgr/server.key >"$OUT/handshake" 2>&1 &
+	server=$!
+	sleep 1
+	node_exec "$node" curl -sk -m 3 -o /dev/null -d '{"username":"dba","password":"secret"}' https://127.0.0.1/proxy/auth/login || true
+	wait "$server" || true
+	node_exec "$node" systemctl start cmon
+	sed -n '/ServerHello/,$s/.*NamedGroup: \([^ ]*\).*/\1/p' "$OUT/handshake" | head -n 1 >"$OUT/key-exchange"
+}
+
 # load CASE OPTION...: see ./load.
 load() {
 	local line

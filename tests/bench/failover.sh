@@ -29,7 +29,8 @@ keep() {
 
 # ---------------------------------------------------------------- leadership
 
-# With an open session to the old leader, to see when it is cut.
+# This shows only when an open session to the old leader is cut. That session also draws the manual setup's new connections
+# to the new leader, through "balance leastconn", so their time would say nothing.
 case_leader_moved() {
 	local from to watch log=$OUT/stream cut=null
 	settle
@@ -46,6 +47,19 @@ case_leader_moved() {
 	keep "$1" "\"from\": \"$from\", \"to\": \"$to\", \"cut_at\": ${cut:-null}, \"watched_until\": $(now_ms)"
 }
 
+# The leader's controller stops while a page has requests open, and each login takes 1 s, as with a slow LDAP server.
+case_slow_logins() {
+	local node line site=https://$LAB_VIP:81
+	[ "$PHASE" != ours ] || site=https://$LAB_VIP
+	settle_together
+	for node in "${NODES[@]}"; do node_sim "$node" habit login-delay=1000 >/dev/null; done
+	line=$(node_exec client "$BENCH/open-page" "$site" "$LAB" exec "$LEADER" systemctl stop cmon)
+	jq -c --argjson elected "$(elected_at "$("$LAB" leader)")" '.election = $elected - .at' <<<"$line" >>"$OUT/$PHASE.$1.jsonl"
+	report "$PHASE, $1: $(jq '.ms // .limit | round' <<<"$line") ms"
+	node_exec "$LEADER" systemctl start cmon
+	for node in "${NODES[@]}"; do wait_until 20 node_sim "$node" habit reset; done
+}
+
 # ---------------------------------------------------------------- HAProxy
 
 # systemd does not start it again, so another node has to take over.
@@ -58,6 +72,8 @@ case_haproxy_gone() {
 	sample "$1" role=leader -- "$LAB" kill "$HOLDER" "$(unit haproxy)" KILL
 	keep "$1"
 	node_exec "$HOLDER" sh -c "rm -r $drop && systemctl daemon-reload && systemctl start $(unit haproxy)"
+	# The next sample may hand the address to this HAProxy, which at a real site would not have just started.
+	sleep 3
 }
 
 case_haproxy_hangs() {

@@ -64,8 +64,7 @@ class Case:
 
 
 CASES = (
-    Case("leader-moved", "The leader moves", leader_page, "the leader moves"),
-    Case("leader-moved", "… until an open connection to the former leader is closed", session_cut),
+    Case("leader-moved", "The leader moves, until an open connection to the former one is closed", session_cut),
     Case("haproxy-gone", "HAProxy is killed and cannot restart", leader_page, "HAProxy cannot restart"),
     Case("haproxy-hangs", "HAProxy hangs", leader_page, "HAProxy hangs"),
     Case("keepalived-killed", "keepalived is killed", leader_page, "keepalived is killed"),

@@ -12,6 +12,7 @@ import random
 import re
 import subprocess
 import tempfile
+import time
 from collections.abc import Callable, Iterator
 
 from webdriver import wait_until
@@ -282,6 +283,8 @@ def haproxy_dies(lab: Lab) -> Event:
     before = lab.main_pid(node, lab.haproxy)
     lab.do("kill", node, lab.haproxy)
     after = wait_until("another HAProxy", lambda: {lab.main_pid(node, lab.haproxy)} - {0, before})
+    # The next event may hand the address to this HAProxy, which at a real site would not have just started.
+    time.sleep(3)
     yield f"on {node}, process {before}, then {after.pop()}"
 
 

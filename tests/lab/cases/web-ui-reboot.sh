@@ -57,6 +57,24 @@ tells() {
 	wait_until 5 holder_is_not "$active" || wrong "the virtual IP has not moved"
 }
 
+# Some libraries, such as Java's, repeat a POST at once when its connection breaks, and wget does so here. The crashed node
+# refuses that retry, because it keeps the virtual IP until its hook has run. A faster hook would let the retry reach the
+# next node, the more so the farther away the client is.
+crash_repeats_no_job() {
+	local round
+	for round in 1 2 3; do
+		prepare
+		"$LAB" link client delay 5
+		begin "crash-$round" wget "$SITE/single"
+		# shellcheck disable=SC2016 # for the node's shell
+		node_exec "$active" sh -c 'pkill -KILL -P "$(cat /run/cmonha-ui/haproxy.pid)"'
+		wait
+		"$LAB" link client clear
+		wait_until 5 holder_is_not "$active" || wrong "the virtual IP has not moved"
+		ran_once "crash-$round"
+	done
+}
+
 is_off() { ! node_on "$1"; }
 # The client at rpc_address is told only if the leader port stops before the virtual IP has left.
 at_reboot() {
@@ -109,4 +127,5 @@ t_run "the same when the target is restarted" by_systemctl restart cmonha-ui.tar
 t_run "the same when HAProxy alone is restarted" by_systemctl restart cmonha-ui-haproxy
 t_run "the same at rpc_address when the leader port is restarted" at_leader_port
 t_run "keepalived alone is restarted: a user at the node's own address gets the reply" keepalived_alone
+t_run "HAProxy crashes: a client that repeats its request at once starts no second job" crash_repeats_no_job
 t_run "remove tells the clients too" at_removal
