@@ -53,8 +53,8 @@ label="the rate limit"
 host exec client curl -sk -m 60 -o /dev/null -w '%{http_code}\n' "$SITE/node.txt?[1-700]" >statuses
 is "some requests get status 429" grep -qx 429 statuses
 eventually "the refusal is logged" has_logged 'status=429 .* cause=site-rule '
-exits 0 cc1 cmonha-ui report --output /root/report.tar
-exits 0 cc1 tar -xOf /root/report.tar --wildcards '*/templates/haproxy-rules.cfg'
+exits 0 cc1 cmonha-ui report --output "$here/report.tar"
+exits 0 cc1 tar -xOf "$here/report.tar" --wildcards '*/templates/haproxy-rules.cfg'
 says out 'acl site_too_fast'
 
 label="rules that allow and deny"
