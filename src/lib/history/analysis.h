@@ -60,7 +60,8 @@
  *   unknown            such an array of the times that no node could judge
  *   overflows          the beginning of each day that lacks some records, since it was
  * full nodes              when each node was in which state; see state_timeline_end()
- *   incidents          the latest `most` incidents (incident.h), the oldest first
+ *   incidents          the latest `most` incidents (incident.h) with downtime, and as
+ *                      many without, the oldest first
  *   balanced           true if an external load balancer replaces the virtual IP
  *                      (vip = none), and otherwise absent
  *   due_ms             when the next drain expires, or 0; the analysis then changes

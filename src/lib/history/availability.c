@@ -205,6 +205,19 @@ add_ongoing(json_t *list, const struct time_range *range, int64_t since)
 	member_set_bool(found, "ongoing", true);
 }
 
+/* Removes the oldest incidents without downtime, and only then the oldest others. */
+static void
+shorten(json_t *list, size_t most)
+{
+	for (size_t i = 0; i < json_array_size(list) && json_array_size(list) > most;)
+		if (member_integer(json_array_get(list, i), "waited_ms"))
+			i++;
+		else
+			json_array_remove(list, i);
+	while (json_array_size(list) > most)
+		json_array_remove(list, 0);
+}
+
 json_t *
 availability_list_incidents(const struct time_range *range, size_t most)
 {
@@ -212,8 +225,7 @@ availability_list_incidents(const struct time_range *range, size_t most)
 	int64_t unserved = member_integer(range->analysis, "unserved_since_ms");
 	json_t *list = json_array();
 
-	for (size_t i = json_array_size(all);
-	     i-- > 0 && json_array_size(list) < most;) {
+	for (size_t i = json_array_size(all); i-- > 0;) {
 		json_t *incident = json_array_get(all, i);
 
 		if (member_integer(incident, "began_ms") < range->since &&
@@ -223,6 +235,7 @@ availability_list_incidents(const struct time_range *range, size_t most)
 			continue;
 		json_array_insert_new(list, 0, json_copy(incident));
 	}
+	shorten(list, most);
 	if (unserved && unserved < range->until && range->since <= range->until)
 		add_ongoing(list, range, unserved);
 	return list;

@@ -89,7 +89,8 @@ void availability_add_outages(struct text *text, const json_t *availability);
 void availability_add_gaps(struct text *text, const json_t *availability);
 
 /*
- * Returns a new array of the latest `most` incidents in the range. An incident is a
+ * Returns a new array of at most `most` incidents in the range; those without downtime
+ * are left out first. An incident is a
  * group of related events, such as the loss of a node and the failover after it, with
  * at most one outage (incident.h). An ongoing outage is added to the incident that has
  * caused it. If there is none, the outage is appended as one more incident.

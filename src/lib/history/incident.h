@@ -27,6 +27,13 @@ struct move {
 	int from, to;
 };
 
+/* What the records tell of a node that has stopped answering; see loss.h. */
+enum loss {
+	LOSS_UNEXPLAINED, /* such as a loss of power or of the network */
+	LOSS_SHUTDOWN,
+	LOSS_OF_CHECK, /* the node has kept running */
+};
+
 /* An incident has at most one outage. Times are milliseconds since the Epoch. */
 struct incident {
 	/* The incident began at this time, with its first event or its outage. */
@@ -42,6 +49,8 @@ struct incident {
 	const struct event *cause;
 	/* This is the slot of the node to which `cause` has happened. */
 	int subject;
+	/* This counts if the cause is the loss of that node. */
+	enum loss loss;
 	/* Before the incident, `subject` was the leader, or had the virtual IP. */
 	bool was_leader, was_holder;
 	/*

@@ -22,8 +22,9 @@
 #define SUMMARY_FILE HISTORY_RUNTIME_DIRECTORY "/summary.json"
 
 /*
- * The summary has at most this many incidents, which is as many as the status page
- * lists. An incident is a group of related events, such as a failure and its failover.
+ * The summary has at most this many incidents with downtime, and as many without. The
+ * cluster page lists this many. An incident is a group of related events, such as a
+ * failure and its failover.
  */
 #define SUMMARY_INCIDENTS 15
 

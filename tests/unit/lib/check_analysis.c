@@ -134,6 +134,60 @@ TEST(an_installation_is_none)
 	expect_total(40000, 0, "100 %, no outage; 60 s unknown");
 }
 
+TEST(a_shutdown_gives_the_address_up_first)
+{
+	add(999, "cc1", "address-released", "cc1", "");
+	lose_cc1(1000);
+	boot(1005, "cc1", "cc2");
+	expect(
+	    "999 [6 s] cc1 (leader, virtual IP) was shut down; leader cc1 -> cc2; virtual IP cc1 -> cc2\n");
+}
+
+TEST(a_node_that_keeps_the_address_is_not_lost)
+{
+	both_see(1000, "node-lost", "cc1");
+	both_see(1008, "node-back", "cc1");
+	add(1008, "cc2", "outage", NULL, "'duration_ms':8000,'causes':['no-leader']");
+	expect(
+	    "1000 [8 s] the health check of cc1 (leader, virtual IP) did not answer\n");
+}
+
+TEST(a_standby_that_returns_without_a_boot_is_lost_only_if_it_has_missed_the_others)
+{
+	for (int second = 1000; second <= 2000; second += 1000) {
+		add(second, "cc1", "node-lost", "cc3", "");
+		add(second, "cc2", "node-lost", "cc3", "");
+		add(second + 8, "cc1", "node-back", "cc3", "");
+		add(second + 8, "cc2", "node-back", "cc3", "");
+	}
+	add(2000, "cc3", "node-lost", "cc1", "");
+	add(2008, "cc3", "node-back", "cc1", "");
+	expect(
+	    "1000 [none] the health check of cc3 did not answer\n2000 [none] cc3 was lost\n");
+}
+
+TEST(a_short_list_drops_the_rows_without_downtime_first)
+{
+	json_auto_t *analysis = NULL, *incidents = NULL;
+	AUTO(timeline) timeline = {0};
+
+	add(1000, "cc2", "outage", NULL, "'duration_ms':8000,'causes':['no-server']");
+	for (int second = 2000; second < 2500; second += 100) {
+		add(second, "cc3", "drain", "cc3",
+		    "'author':'ann','duration_ms':60000");
+		add(second + 5, "cc3", "undrain", "cc3", "'author':'ann'");
+	}
+	timeline = merge();
+	analysis = analysis_make(&timeline, &cluster, 0, NOW, 2);
+	incidents = availability_list_incidents(
+	    &(struct time_range){.analysis = analysis, .until = NOW}, 2);
+	ck_assert_uint_eq(json_array_size(incidents), 2);
+	ck_assert_int_eq(
+	    member_integer(json_array_get(incidents, 0), "waited_ms"), 8000);
+	ck_assert_int_eq(
+	    member_integer(json_array_get(incidents, 1), "began_ms"), 2400000);
+}
+
 TEST(a_night)
 {
 	lose_cc1(1000);
@@ -262,7 +316,7 @@ TEST(a_node_that_is_back_has_caused_nothing)
 	add(995, "cc2", "node-back", "cc3", "");
 	lose_cc1(999);
 	expect(
-	    "993 [none] cc3 was lost\n999 [6 s] cc1 (leader, virtual IP) was lost; leader cc1 -> cc2; virtual IP cc1 -> cc2; still degraded\n");
+	    "993 [none] the health check of cc3 did not answer\n999 [6 s] cc1 (leader, virtual IP) was lost; leader cc1 -> cc2; virtual IP cc1 -> cc2; still degraded\n");
 }
 
 TEST(a_node_that_was_removed_is_not_waited_for)
@@ -353,13 +407,13 @@ TEST(an_apply_does_not_excuse_the_loss_of_a_node)
 	expect(CC1_IS_LOST "still degraded\n");
 }
 
-TEST(a_shutdown_is_told_as_the_loss_of_its_node)
+TEST(a_shutdown_is_one_incident)
 {
 	add(1000, "cc1", "address-released", "cc1", "");
 	add(1001, "cc2", "address-taken", "cc2", "");
 	both_see(1002, "node-lost", "cc1");
 	expect(
-	    "1000 [none] cc1 (leader, virtual IP) was lost; virtual IP cc1 -> cc2; still degraded\n");
+	    "1000 [none] cc1 (leader, virtual IP) was shut down; virtual IP cc1 -> cc2; still degraded\n");
 }
 
 TEST(a_drain_that_has_ended_excuses_nothing)
