@@ -91,7 +91,7 @@ class Run:
         """By everybody: eyes, keyboard, screen reader; the page that does not reload, so that it holds still."""
         self.see(browser, SERVED, "cc1 is the leader", "/still")
         checks.is_reachable(browser)
-        browser.run("document.querySelector('summary').click()")
+        assert browser.run("return document.querySelector('details').open"), "the events are closed"
         checks.is_readable(browser)
         checks.is_accessible(browser, "Nodes", "Incidents", "The latest events")
         assert ("navigation", "Links") in browser.accessible()
@@ -115,7 +115,7 @@ class Run:
         wait_until("the new leader", lambda: checks.leader(browser) == "cc2 is the leader")
         history = "return [...document.querySelectorAll('table')].pop().textContent"
         wait_until("the events have it", lambda: "cc2 is the leader" in browser.run(history))
-        browser.run("document.querySelector('a[href=\"?period=hour\"]').click()")
+        browser.run("document.querySelector('a[href^=\"/?period=hour\"]').click()")
         wait_until("the incident", lambda: checks.has(browser, "The last hour") and checks.has(browser, "leader cc1 -> cc2"))
 
     def grows_old(self, browser: Browser) -> None:
@@ -174,7 +174,7 @@ class Run:
         self.see(page, UNSERVED, "There is no leader")
         wait_until("the reason", lambda: checks.has(page, "it is not running on this node"))
         checks.is_readable(page)
-        self.see_no_leader(user, "The controller refuses connections")
+        self.see_no_leader(user, "too few of its servers are running")
         checks.is_accessible(user, "What the nodes report")
         checks.is_readable(user)
         for node in ("cc2", "cc3"):

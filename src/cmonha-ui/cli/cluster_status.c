@@ -118,7 +118,7 @@ static void
 add_drains(struct text *text, const json_t *judged)
 {
 	FOR_EACH_ITEM (node, member(judged, "nodes")) {
-		AUTO_FREE char *drain = drain_describe(member(node, "status.drain"));
+		AUTO_FREE char *drain = drain_describe(member(node, "drain"));
 
 		if (drain)
 			text_addf(text, "drained: %s %s\n", member_string(node, "name"),

@@ -43,9 +43,11 @@ const char *severity_name(enum severity severity);
 
 /*
  * Appends {kind, severity, text, remedy} and returns it. The text is a sentence without
- * a full stop. The remedy says what to do, and is missing if the text already says so.
- * A `remedy` that is not NULL replaces the row's.
+ * a full stop. The remedy says what to do. A `remedy` that is not NULL replaces the
+ * row's, and with REMEDY_IN_TEXT the finding has none, because its text says what to
+ * do.
  */
+#define REMEDY_IN_TEXT ""
 json_t *finding_add(json_t *findings, const char *kind, const char *remedy,
     const char *format, ...) PRINTF_LIKE(4, 5);
 
@@ -99,5 +101,7 @@ void findings_warn(const json_t *findings);
  * one.
  */
 const char *finding_kind(size_t index);
+/* The same among all kinds. */
+const char *finding_any_kind(size_t index);
 
 #endif

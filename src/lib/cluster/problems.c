@@ -23,8 +23,9 @@ add(struct problems *problems, struct place place, const char *warning,
 	text_vaddf(&reason, format, arguments);
 	if (!problems->findings)
 		problems->findings = json_array();
-	finding = finding_add(problems->findings, warning ? "advice" : "setting", NULL,
-	    "%s %s%s", where.data, warning ? PROBLEM_WARNING : "", reason.data);
+	finding = finding_add(problems->findings, warning ? "advice" : "setting",
+	    REMEDY_IN_TEXT, "%s %s%s", where.data, warning ? PROBLEM_WARNING : "",
+	    reason.data);
 	if (warning) {
 		member_set_string(finding, "place", text_make_printable(where.data));
 		member_set_string(finding, "reason", text_make_printable(reason.data));

@@ -24,6 +24,7 @@ enum cause {
 	CAUSE_REQUESTS_FAIL,
 	/* These causes leave open whether users are served. */
 	CAUSE_SILENT_CHECKS,
+	CAUSE_RECOVERING,
 	CAUSE_NO_ANSWER,
 	CAUSE_NO_REPORT,
 	CAUSE_UNDECIDED,

@@ -11,7 +11,7 @@
 static const char heading[] =
     "<div class=\"bar\">\n<h2 id=\"period\">The last {{period}}</h2>\n"
     "<nav aria-labelledby=\"period\">"
-    "{{#periods}}<a href=\"?period={{name}}\"{{#is_shown}} aria-current=\"true\"{{/is_shown}}>{{name}}</a>{{/periods}}"
+    "{{#periods}}<a href=\"{{url}}#period\"{{#is_shown}} aria-current=\"true\"{{/is_shown}}>{{name}}</a>{{/periods}}"
     "</nav>\n</div>\n"
     "{{#is_known}}<p class=\"total\"><strong>{{percent}} available</strong> {{outages}}"
     "{{#known_since}}; the records begin on {{known_since}}{{/known_since}}</p>\n"
@@ -25,10 +25,10 @@ static const char lists[] =
 	HTML_CELL("Downtime", "<span class=\"number {{class}}\">{{waited}}</span>")
 	HTML_CELL("What happened", "{{text}}"))
     "{{/incidents}}" HTML_TABLE_END
-    "{{#has_more}}<p>For earlier ones run <code>cmonha-ui history --incidents</code>.</p>\n{{/has_more}}"
+    "{{#has_more}}<p>For the others run <code>cmonha-ui history --incidents</code>.</p>\n{{/has_more}}"
     "{{/has_incidents}}"
-    "{{#has_events}}<details>\n<summary id=\"history\">The latest events</summary>\n"
-    "{{#refresh}}<p><a href=\"/still?period={{period}}\">Pause refresh</a> to keep them open.</p>\n{{/refresh}}"
+    "{{#has_events}}<details{{#is_paused}} open{{/is_paused}}>\n<summary id=\"history\">The latest events</summary>\n"
+    "{{^is_paused}}<p><a href=\"{{paused_url}}#history\">Pause refresh</a> to keep them open.</p>\n{{/is_paused}}"
     HTML_TABLE_OF("history",
 	HTML_COLUMN("Time") HTML_COLUMN("Ago") HTML_COLUMN("Event") HTML_COLUMN("Seen by"))
     "{{#events}}" HTML_ROW(HTML_TIME, HTML_CELL("Ago", "{{duration}}")
@@ -38,7 +38,7 @@ static const char lists[] =
 /* clang-format on */
 
 static json_t *
-make_heading(const struct time_range *range, const struct period *shown)
+make_heading(const struct time_range *range, const struct period *shown, bool is_paused)
 {
 	json_auto_t *availability = availability_make(range);
 	int64_t known = time_range_known_since(range);
@@ -49,9 +49,9 @@ make_heading(const struct time_range *range, const struct period *shown)
 	char stamp[CLOCK_STAMP_MAX];
 
 	for (const struct period *period = periods; period->name; period++)
-		json_array_append_new(
-		    list, json_pack("{s:s, s:b}", "name", period->name, "is_shown",
-			      period == shown));
+		json_array_append_new(list,
+		    json_pack("{s:s, s:s, s:b}", "name", period->name, "url",
+			PAGE_URL(is_paused, period), "is_shown", period == shown));
 	availability_add_percent(&percent, availability);
 	availability_add_outages(&outages, availability);
 	availability_add_gaps(&gaps, availability);
@@ -133,13 +133,13 @@ history_section_add(struct text *page, const struct cluster *cluster,
 	range.until = now;
 	range.cause = member_text(judged, "service.text");
 	incidents = make_incidents(&range);
-	html_add(page, heading, make_heading(&range, period));
+	html_add(page, heading, make_heading(&range, period, view->is_paused));
 	if (time_range_known_since(&range) < now)
 		history_picture_add(page, cluster, &range);
 	html_add(page, lists,
-	    json_pack("{s:b, s:b, s:b, s:i, s:s, s:o, s:o}", "has_incidents",
+	    json_pack("{s:b, s:b, s:b, s:b, s:s, s:o, s:o}", "has_incidents",
 		json_array_size(incidents) > 0, "has_more",
 		json_array_size(incidents) >= SUMMARY_INCIDENTS, "has_events",
-		json_array_size(events) > 0, "refresh", view->refresh, "period",
-		period->name, "incidents", incidents, "events", events));
+		json_array_size(events) > 0, "is_paused", view->is_paused, "paused_url",
+		PAGE_URL(true, period), "incidents", incidents, "events", events));
 }

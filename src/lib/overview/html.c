@@ -11,7 +11,7 @@ static const char head[] =
     "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
     "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
     "{{#refresh}}\n"
-    "<meta http-equiv=\"refresh\" content=\"{{refresh}}\">\n"
+    "<meta http-equiv=\"refresh\" content=\"{{refresh}}; url={{url}}\">\n"
     "{{/refresh}}\n"
     "<title>{{title}}</title>\n<style>"
     ":root{color-scheme:light dark;--text:#1c2430;--calm:#566072;--back:#f3f5f8;"
@@ -21,7 +21,7 @@ static const char head[] =
     "--back:#10141a;--card:#191f27;--line:#323b47;--good:#7fe3aa;--good-back:#12331f;"
     "--bad:#ffa9af;--bad-back:#43191f;--warn:#ffd484;--warn-back:#392b0e;--led:#82b4ff}}"
     "*{box-sizing:border-box}"
-    "body{margin:0 auto;max-width:70rem;padding:1.75rem 1.25rem 2.5rem;"
+    "body{overflow-wrap:anywhere;margin:0 auto;max-width:70rem;padding:1.75rem 1.25rem 2.5rem;"
     "background:var(--back);color:var(--text);"
     "font:1rem/1.5 system-ui,'Segoe UI',Roboto,'Liberation Sans',sans-serif}"
     "h1{font-size:1.85rem;line-height:1.25;letter-spacing:-.01em;margin:0}"
@@ -47,11 +47,13 @@ static const char head[] =
     "ul{list-style:none;margin:0;padding:0}"
     "main li{padding:.55rem 1rem;margin:0 0 .4rem;border-left:.3rem solid;"
     "border-radius:.4rem;overflow-wrap:anywhere}"
+    "li.note{background:var(--card);border-color:var(--line)}"
     "li.critical{background:var(--bad-back)}li.warning{background:var(--warn-back)}"
     "table{width:100%;border-spacing:0;background:var(--card);"
     "border:1px solid var(--line);border-radius:.6rem}"
     "th,td{text-align:left;vertical-align:top;padding:.65rem 1rem;"
     "overflow-wrap:break-word}"
+    "td,th small{overflow-wrap:anywhere}tbody :is(th,td){min-width:7.5rem}"
     "thead th,th time{font-weight:400}"
     "tbody :is(th,td){border-top:1px solid var(--line)}"
     ".role{display:inline-block;padding:.05rem .65rem;border-radius:1rem;"
@@ -60,6 +62,7 @@ static const char head[] =
     ".role.critical{background:var(--bad-back);border-color:currentColor;"
     "font-weight:600}"
     "header p{color:var(--calm);margin:.3rem 0 0}"
+    "header .pause{float:right;margin:.5rem 0 .3rem 1rem}header a{color:var(--text)}"
     ".bar{display:flex;flex-wrap:wrap;align-items:baseline;gap:0 1rem;"
     "justify-content:space-between}"
     ".bar a{display:inline-block;padding:.2rem .6rem;border-radius:.4rem}"
@@ -111,6 +114,8 @@ static const char head[] =
     "tbody :is(th,td){border:0;padding:.2rem 1rem}"
     "th small{display:inline;margin-left:.6rem}"
     "td::before{content:attr(data-label)': ';color:var(--calm)}}"
+    "@media(max-width:30rem){.axis text:nth-of-type(even){display:none}"
+    "header .pause{float:none;margin:0 0 .5rem}}"
     "</style>\n</head>\n<body>\n";
 
 char *
@@ -144,10 +149,10 @@ html_add(struct text *page, const char *part, json_t *variables)
 }
 
 void
-html_begin(struct text *page, const char *title, int refresh)
+html_begin(struct text *page, const char *title, int refresh, const char *url)
 {
 	html_add(
-	    page, head, json_pack("{s:s, s:i}", "title", title, "refresh", refresh));
+	    page, head, json_pack("{s:s, s:i, s:s}", "title", title, "refresh", refresh, "url", url));
 }
 
 void

@@ -16,7 +16,7 @@
  */
 #define HTML_POLICY                                                                    \
 	"default-src 'none'; "                                                         \
-	"style-src 'sha256-DteAmIi08KqcBfK8UepcNPibH4z7uhy4KP171no+bw0='; "            \
+	"style-src 'sha256-ppzK5j6gbTvFun+/rygg5nC2eFLxxuwAqT9I68GWc04='; "            \
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 /*
@@ -40,8 +40,12 @@
 /* Of the variables of event_words_set_time(). */
 #define HTML_TIME "<time datetime=\"{{machine}}\">{{people}}</time>"
 
-/* These append the head and the end. The page reloads after `refresh` s; 0: never. */
-void html_begin(struct text *page, const char *title, int refresh);
+/*
+ * These append the head and the end. The page goes to the local `url` after `refresh`
+ * s, or never with 0. Without a URL, Chromium would not reload an address with a
+ * fragment.
+ */
+void html_begin(struct text *page, const char *title, int refresh, const char *url);
 void html_end(struct text *page);
 
 /*

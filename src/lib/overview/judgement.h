@@ -14,7 +14,8 @@
 /*
  * A new object, for json_decref(), as documented in cmonha-ui-monitoring(7):
  *
- *	nodes     [{name, address, fault, status}]; fault or status is null
+ *	nodes     [{name, address, fault, drain, status}]; fault or status is null, and
+ *	          only a drained node has the drain
  *	service, leadership, mode, needs_leader  of cluster_state.h
  *	vips      [{address, holders, well}]; the names of the nodes that have it
  *	problems  of cluster/finding.h, the critical ones first; the text has the remedy

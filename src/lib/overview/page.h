@@ -16,10 +16,18 @@ struct page_view {
 	const char *node; /* that surveyed the cluster */
 	int64_t second;   /* when, since the Epoch */
 	int refresh;      /* after how many seconds the page reloads; 0: never */
+	bool is_paused;   /* the user has asked for the page that holds still */
 	const struct period *period; /* of the history; NULL: a day */
 	/* This is from history/summary.h. Without an end it ends with `second`. */
 	struct time_range range;
 };
+
+#define PAGE_URL_MAX 32
+
+/* Returns the local URL of the cluster page, as cluster-page.cfg routes it. */
+const char *
+page_url(bool is_paused, const struct period *period, char buffer[static PAGE_URL_MAX]);
+#define PAGE_URL(is_paused, period) page_url(is_paused, period, (char[PAGE_URL_MAX]){""})
 
 /* Appends a page. `judged` is as by judgement.h; NULL: not known yet. */
 typedef void page_maker(struct text *page, const struct cluster *cluster,

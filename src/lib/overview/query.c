@@ -44,9 +44,10 @@ read_answer(const struct transfer *query, const struct address *address, int por
 	else if (answer->is_forbidden)
 		fault = "this host forbids the connection, as by SELinux or a route";
 	else if (query->code == CURLE_COULDNT_CONNECT)
-		snprintf(answer->fault, QUERY_FAULT_MAX,
-		    "no answer on %s:%d: down, firewalled or not installed",
-		    ADDRESS_URL(address), port);
+		snprintf(answer->fault, QUERY_FAULT_MAX, "no answer on %s:%d: %s",
+		    ADDRESS_URL(address), port,
+		    answer->is_closed ? "stopped, firewalled or not installed"
+				      : "down, firewalled or overloaded");
 	else if (query->code != CURLE_OK)
 		fault = curl_easy_strerror(query->code);
 	else if (query->status == 403)

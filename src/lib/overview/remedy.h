@@ -18,7 +18,8 @@ void remedies_guard(json_t *list, const json_t *others, const char *self);
 
 /*
  * Returns a copy for a reader on any node, for json_decref(). If the finding names a
- * node, the text begins with that name, and so does the remedy.
+ * node, the text begins with that name, and so does the remedy unless the node is
+ * silent.
  */
 json_t *remedy_place(const json_t *finding);
 

@@ -57,6 +57,13 @@ bool view_has_any_server(const json_t *status, const struct cluster *cluster);
  */
 json_t *view_make_row(const json_t *status);
 
+/*
+ * Whether its controller calls itself a follower although the judgement knows no leader.
+ * The following sentence then takes the place of the node's own explanation.
+ */
+bool view_awaits_leader(const json_t *status, const json_t *judged);
+#define VIEW_AWAITS_LEADER "Its controller is running, and waits for a leader."
+
 /* Whether it remembers a drain of that other node which has not ended. */
 bool view_knows_drain(const json_t *status, const char *name);
 

@@ -96,9 +96,17 @@ static void
 note_drain(struct leadership *leadership, const char *name, const char *head)
 {
 	AUTO_FREE char *until = http_head_find(head, HEADER_DRAINED);
+	AUTO_FREE char *details = http_head_find(head, HEADER_DRAIN);
+	json_auto_t *drain = json_loads(details ? details : "{}", 0, NULL);
+	const char *author = member_text(drain, "author"),
+		   *reason = member_text(drain, "reason");
 
 	if (until)
-		member_set_integer(leadership->drains, name, strtoll(until, NULL, 10));
+		json_object_set_new(leadership->drains, name,
+		    json_pack("{s:s, s:s, s:I, s:I}", "reason", reason ? reason : "",
+			"author", author ? author : "unknown", "since",
+			member_integer(drain, "since"), "until",
+			(json_int_t)strtoll(until, NULL, 10)));
 	else
 		json_object_del(leadership->drains, name);
 }
@@ -131,7 +139,7 @@ read_answer(struct leadership *leadership, size_t node, const char *name)
 {
 	bool is_known = streq(name, leadership->name), leads;
 	size_t drains = json_object_size(leadership->drains);
-	char head[1024] = "";
+	char head[2048] = "";
 	AUTO_FREE char *proxy = NULL;
 
 	if (recv(leadership->sockets[node], head, sizeof(head) - 1, 0) <= 0)
@@ -224,13 +232,13 @@ leadership_report(const struct leadership *leadership)
 }
 
 json_t *
-leadership_list_drained(const struct leadership *leadership)
+leadership_find_drains(const struct leadership *leadership)
 {
-	json_t *names = json_array(), *until;
+	json_t *lasting = json_object(), *drain;
 	const char *name;
 
-	json_object_foreach (leadership->drains, name, until)
-		if (json_integer_value(until) > time(NULL))
-			json_array_append_new(names, json_string(name));
-	return names;
+	json_object_foreach (leadership->drains, name, drain)
+		if (member_integer(drain, "until") > time(NULL))
+			json_object_set(lasting, name, drain);
+	return lasting;
 }

@@ -38,7 +38,7 @@ struct leadership {
 	enum proxy_state proxies[NODES_MAX]; /* by node, from its last response */
 	size_t own;                          /* the number of this node */
 	bool needs_s9s;   /* from the last response of this node's check */
-	json_t *drains;   /* the end of each drain that is known, by node */
+	json_t *drains;   /* each drain that is known, by node, as in host/drain.h */
 	int64_t promoted; /* of this node; the caller sets it by promotion_read() */
 	struct address cluster_address; /* the requests name it; see host/promotion.h */
 	/* The primary that has replaced this one, also while it is silent; or "". */
@@ -76,7 +76,7 @@ void leadership_follow_file(struct leadership *leadership, const struct cluster 
  */
 json_t *leadership_report(const struct leadership *leadership);
 
-/* Returns a new array with the names of the other nodes whose drain has not ended. */
-json_t *leadership_list_drained(const struct leadership *leadership);
+/* Returns a new object with the other nodes' drains that have not ended, by node. */
+json_t *leadership_find_drains(const struct leadership *leadership);
 
 #endif

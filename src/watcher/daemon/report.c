@@ -103,7 +103,7 @@ list_problems(const struct watched *now)
 		    ADDRESS_TEXT(&now->settings.address));
 	/* The remedy is in the text, because it is for another node. */
 	if (*now->leadership.successor)
-		finding_add(found, "watch", NULL,
+		finding_add(found, "watch", REMEDY_IN_TEXT,
 		    "this node takes no users, because %s has replaced it as the primary: run \"cmonha-ui apply --cluster\" on %s, or if that is lost, give this node another priority and apply that",
 		    now->leadership.successor, now->leadership.successor);
 	if (now->withdrawal.is_impaired)
@@ -136,6 +136,21 @@ list_problems(const struct watched *now)
 		    "see \"journalctl -u cmonha-ui-keepalived\" for the cause, such as an interface or a script that your keepalived.conf tracks",
 		    "keepalived is in the state FAULT");
 	return found;
+}
+
+/* A drained node is usually switched off next, and can then tell nothing itself. */
+static void
+add_drains(json_t *all, const struct leadership *leadership)
+{
+	json_auto_t *drains = leadership_find_drains(leadership);
+	json_t *names = json_array(), *drain;
+	const char *name;
+
+	json_object_foreach (drains, name, drain)
+		json_array_append_new(names, json_string(name));
+	json_object_set_new(all, "drained_peers", names);
+	if (json_object_size(drains))
+		json_object_set(all, "peer_drains", drains);
 }
 
 static void
@@ -238,8 +253,7 @@ report_write(const struct watched *now, const char *root)
 	    json_pack("{s:s?, s:s?}", "haproxy", *haproxy ? haproxy : NULL,
 		"keepalived", *keepalived ? keepalived : NULL));
 	json_object_set_new(all, "leader", leadership_report(&now->leadership));
-	json_object_set_new(
-	    all, "drained_peers", leadership_list_drained(&now->leadership));
+	add_drains(all, &now->leadership);
 	json_object_set_new(all, "problems", list_problems(now));
 	vrrp_priority_add_finding(&now->monitor.priority, member(all, "problems"));
 	prober_add_findings(&now->prober, &facts, member(all, "problems"));

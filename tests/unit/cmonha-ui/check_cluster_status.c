@@ -35,6 +35,10 @@
 #define RELOAD                                                                         \
 	": if this persists, run \"systemctl reload cmonha-ui-haproxy\" on that proxy\n"
 
+#define LOOK_AT(node)                                                                  \
+	": check that " node                                                           \
+	" and its health check are running, and that port 0 is open; if it is gone for good, follow \"Replace a dead node\" in cmonha-ui-tasks(7)"
+
 static json_t *judged;
 
 static void
@@ -204,7 +208,7 @@ TEST(drained_node_may_be_silent)
 	expect(SEVERITY_OK, "");
 	expect_notes("[\"cc3: is drained, and does not answer\"]");
 	reported_answer(0, true, false, ",\"drained_peers\":[\"cc2\"]");
-	expect(SEVERITY_WARNING, "warning: cc3: no answer in time\n");
+	expect(SEVERITY_WARNING, "warning: cc3: no answer in time" LOOK_AT("cc3") "\n");
 }
 
 TEST(two_leaders)
@@ -275,9 +279,9 @@ TEST(silent_leader_is_shown)
 	reported_silence(0, "refused");
 	expect(SEVERITY_CRITICAL,
 	    "critical: no backend is available: cc1 is unreachable" NO_DATA
-	    "warning: cc1: refused\n");
+	    "warning: cc1: refused" LOOK_AT("cc1") "\n");
 	reported_answer(2, false, false, SERVERS("cc1"));
-	expect(SEVERITY_WARNING, "warning: cc1: refused\n");
+	expect(SEVERITY_WARNING, "warning: cc1: refused" LOOK_AT("cc1") "\n");
 }
 
 /* Each forward has its own servers. */
@@ -325,13 +329,15 @@ TEST(silent_node_and_problems_of_nodes)
 	reported_answer(
 	    1, false, true, ",\"problems\":[{\"text\":\"full \\u001b[2J disk|\"}]");
 	expect(SEVERITY_WARNING,
-	    "warning: cc2: full ?[2J disk|\nwarning: cc3: no answer in time\n");
+	    "warning: cc2: full ?[2J disk|\nwarning: cc3: no answer in time" LOOK_AT(
+		"cc3") "\n");
 	reported_answer(0, true, true, SERVERS("cc2"));
 	expect(SEVERITY_CRITICAL,
 	    "critical: 2 nodes have the virtual IP 10.0.0.200: cc1, cc2" VIP
 	    "critical: HAProxy of cc1 sends users to cc2, which reports that it "
 	    "cannot serve users" RELOAD
-	    "warning: cc2: full ?[2J disk|\nwarning: cc3: no answer in time\n");
+	    "warning: cc2: full ?[2J disk|\nwarning: cc3: no answer in time" LOOK_AT(
+		"cc3") "\n");
 }
 
 /* Answers of another program, or of a hostile one. */
@@ -371,7 +377,7 @@ TEST(table)
 	    "cc1   leader    leader    10.0.0.200  idle             1\n"
 	    "cc2   follower  follower  -           -                1\n"
 	    "cc3   no answer in time\n"
-	    "warning: cc3: no answer in time\n");
+	    "warning: cc3: no answer in time" LOOK_AT("cc3") "\n");
 	text_free(&text);
 }
 

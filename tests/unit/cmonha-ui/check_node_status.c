@@ -284,7 +284,7 @@ static const struct {
 	"[\"it is down\"]"},
     {"{\"role\": \"unknown\", \"checksum\": \"SUM\"}", "[]"},
     {"{\"role\": \"follower\", \"checksum\": \"other\"}",
-	"[\"cmonhachk uses another cluster file\"]"},
+	"[\"cmonhachk uses another cluster file: see \\\"cmonha-ui check\\\" and \\\"cmonha-ui diff\\\" for what is wrong\"]"},
     {"{\"role\": \"follower\", \"checksum\": \"SUM\", \"problems\": [1, {}, "
      "{\"kind\": \"drained\", \"text\": \"cc2 is drained\"}, "
      "{\"kind\": \"new\", \"text\": \"of a later version\"}, "

@@ -1,6 +1,7 @@
 #include <stdlib.h>
 
 #include "cluster/finding.h"
+#include "base/member.h"
 #include "unit.h"
 
 static json_t *findings;
@@ -42,19 +43,34 @@ TEST_CASE(all)
 
 TEST(remedies)
 {
-	finding_add(findings, "drained", NULL, "%s is drained", "cc2");
+	finding_add(findings, "drained", REMEDY_IN_TEXT, "%s is drained", "cc2");
 	finding_add(findings, "refused", NULL, "cc3 refuses this node");
 	finding_add(findings, "disabled", "enable it", "x does not start at boot");
-	finding_add(findings, "watch", NULL, "\xff");
+	finding_add(findings, "advice", NULL, "\xff");
 	expect("cc2 is drained\n"
 	       "cc3 refuses this node: apply the same cluster file there\n"
 	       "x does not start at boot: enable it\n"
 	       "?\n");
 }
 
+TEST(every_problem_says_what_to_do)
+{
+	const char *kind;
+	size_t i;
+
+	for (i = 0; (kind = finding_any_kind(i)); i++) {
+		const json_t *finding = finding_add(findings, kind, NULL, "text");
+
+		ck_assert_msg(finding_severity(finding) == SEVERITY_OK ||
+				  member_text(finding, "remedy"),
+		    "the kind %s has no remedy", kind);
+	}
+	ck_assert_uint_gt(i, 0);
+}
+
 TEST(causes_alone_and_first)
 {
-	finding_add(findings, "drained", NULL, "drained");
+	finding_add(findings, "drained", REMEDY_IN_TEXT, "drained");
 	finding_add(findings, "watch", NULL, "silent");
 	finding_add(findings, "check", NULL, "silent too");
 	finding_add(findings, "unit", NULL, "down");
@@ -62,7 +78,7 @@ TEST(causes_alone_and_first)
 	expect("down: run \"systemctl start cmonha-ui.target\"\n"
 	       "drained\n");
 	finding_add(findings, "never-applied", NULL, "never");
-	finding_add(findings, "setting", NULL, "f:1: wrong");
+	finding_add(findings, "setting", REMEDY_IN_TEXT, "f:1: wrong");
 	findings_settle(findings);
 	expect("f:1: wrong\n"
 	       "never: if it is to serve, run \"cmonha-ui apply\"\n"
@@ -74,7 +90,7 @@ TEST(unknown_kind)
 {
 	json_array_append_new(
 	    findings, json_pack("{s:s, s:s}", "kind", "new", "text", "later"));
-	finding_add(findings, "outdated", NULL, "old");
+	finding_add(findings, "outdated", REMEDY_IN_TEXT, "old");
 	findings_settle(findings);
 	expect("old\n"
 	       "later\n");

@@ -11,6 +11,7 @@
 #include "clustercontrol/verdict.h"
 #include "overview/html.h"
 #include "overview/page.h"
+#include "overview/view.h"
 #include "reported.h"
 #include "unit.h"
 
@@ -123,9 +124,19 @@ TEST(the_link_is_the_url_that_the_nodes_report)
 	    3};
 	reports(0, "'service':{'url':'https://10.0.0.200/'}");
 	overview_has(
-	    "<a href=\"https://10.0.0.200/\">ClusterControl</a></li>\n"
+	    "for users is <a href=\"https://10.0.0.200/\">https://10.0.0.200/</a>");
+	overview_has(
 	    "<li><a href=\"https://10.0.0.200:82/\">ClusterControl, port 82</a></li>\n"
 	    "<li><a href=\"/haproxy\">");
+}
+
+TEST(only_a_proxy_knows_the_address)
+{
+	reported_all_is_well();
+	reported_cluster->nodes[0].roles = NODE_CONTROLLER;
+	reports(0, "'service':{'url':'https://10.0.0.200:81/'}");
+	reports(1, "'service':{'url':'https://10.0.0.200/'}");
+	overview_has(">https://10.0.0.200/</a>");
 }
 
 TEST(a_reported_url_that_would_run_a_script_is_no_link)
@@ -207,6 +218,61 @@ TEST(silent_node)
 	overview_has("<span class=\"role critical\">no answer</span>");
 	overview_has("<td role=\"cell\" data-label=\"Reason\">no answer in time</td>");
 	overview_has("<dd class=\"warning\">2 of 3</dd>");
+}
+
+TEST(a_silent_node_has_a_consequence_and_a_remedy_elsewhere)
+{
+	reported_answer(0, true, false, ",\"claim\":\"leader\"");
+	reported_answer(1, false, true, ",\"claim\":\"follower\"");
+	reported_silence(2, "no answer");
+	overview_has(
+	    "cc3: no answer; without it, one more failure would end the service: "
+	    "check that cc3 and its health check are running");
+	page_lacks("on cc3");
+	reported_answer(0, false, false, ",\"claim\":\"follower\"");
+	overview_has("the leader may be a node whose health check does not answer");
+	page_lacks("on cc3");
+}
+
+TEST(a_drained_node_that_is_off_stays_drained)
+{
+	reported_all_is_well();
+	reported_silence(2, "no answer");
+	reports(1,
+	    "'drained_peers':['cc3'],'peer_drains':{'cc3':{'author':'ann','reason':'new disk','until':1796025600}}");
+	overview_has(
+	    "<dt>cc3 is</dt><dd>drained<small>by ann until 2026-11-30 08:00:00 UTC: new disk");
+	page_has("<li class=\"note\">cc3: is drained, and does not answer</li>");
+}
+
+/* The others' HAProxy and the measurement have not noticed the leader's loss yet. */
+TEST(the_headline_is_no_older_than_the_reports)
+{
+	reported_cluster->follow = true;
+	reported_silence(0, "no answer");
+	reported_answer(1, false, true, ",\"claim\":\"follower\"");
+	reported_answer(2, false, false, ",\"claim\":\"follower\"");
+	serves(1);
+	reports(1, "'time':1000,'leader':{'name':'cc1','since':1}");
+	overview_has(ATTENTION);
+	page_lacks("There is no leader");
+	reports(1, "'leader':{'name':null,'since':999}");
+	overview_has(H1("warning", "An election is in progress"));
+	page_has("<dd>There is no leader</dd>");
+}
+
+TEST(an_outage_that_an_election_has_just_ended_is_not_called_present)
+{
+	reported_all_is_well();
+	serves(1);
+	reports(1, "'service':{'served':false,'measuring':true,'since_ms':990000}");
+	reports(1, "'time':1000,'leader':{'name':'cc1','since':998}");
+	overview_has(H1("warning", "There is a leader again"));
+	page_has("<strong>Critical:</strong>");
+	reports(1, "'time':1010");
+	overview_has(UNSERVED);
+	reports(1, "'time':1000,'leader':{'name':'cc1','since':980}");
+	overview_has(UNSERVED);
 }
 
 TEST(vip_on_none_and_on_two)
@@ -291,9 +357,9 @@ TEST(all_follow)
 	reported_silence(1, "no answer");
 	no_leader_has("<p>No controller says that it is the leader.</p>");
 	reported_unknown(2, "unknown", "refused");
-	no_leader_has("nothing is known of the others");
+	no_leader_has("too few of its servers are running");
 	reported_unknown(1, "unknown", "refused");
-	no_leader_has("<p>No majority of the controllers can be reached");
+	no_leader_has("<p>ClusterControl is unavailable because too few");
 }
 
 TEST(two_seconds_show_in_a_month)
@@ -361,10 +427,12 @@ TEST(reloads_unless_it_is_not_to)
 {
 	struct page_view still = view;
 
-	overview_has("<meta http-equiv=\"refresh\" content=\"5\">");
-	overview_has("<a href=\"/still\">");
+	overview_has("<meta http-equiv=\"refresh\" content=\"5; url=/\">");
+	ck_assert(
+	    starts_with(strstr(page.data, "<a "), "<a href=\"/still\">Pause refresh"));
 	page_has("</time>. It has not been able to reload: try the address of");
 	still.refresh = 0;
+	still.is_paused = true;
 	text_clear(&page);
 	page_add_overview(&page, reported_cluster, NULL, &still);
 	page_lacks("http-equiv");
@@ -411,12 +479,13 @@ TEST(foreign_text_stays_text)
 TEST_EACH(each_reason_has_its_sentence, REASONS)
 {
 	enum reason reason = (enum reason)_i;
-	char *sentence = html_escape(reason_sentence(reason));
+	char *sentence = html_escape(
+	    reason == REASON_FOLLOWER ? VIEW_AWAITS_LEADER : reason_sentence(reason));
 	struct text cell = {0};
 
 	reported_all_is_well();
 	reported_unknown(0, "unknown", reason_name(reason));
-	text_addf(&cell, "<td role=\"cell\" data-label=\"Its controller\">");
+	text_addf(&cell, "<td role=\"cell\" data-label=\"State\">");
 	text_addf(&cell, "%s</td>", sentence);
 	free(sentence);
 	no_leader_has(cell.data);
@@ -452,14 +521,14 @@ TEST(strange_reports)
 	for (size_t i = 0; i < 3; i++)
 		reported_answers[i].status = json_loads(texts[i], 0, NULL);
 	overview_has(UNSERVED);
-	no_leader_has("<td role=\"cell\" data-label=\"Its controller\">Unknown.</td>");
+	no_leader_has("<td role=\"cell\" data-label=\"State\">Unknown.</td>");
 }
 
 static const struct {
 	const char *claim, *reason, *words;
 } causes[] = {
     {"leader", "two-leaders", "<p>Two controllers claim to lead. "},
-    {"leader", "no-quorum", "<p>No majority of the controllers can be reached"},
+    {"leader", "no-quorum", "<p>ClusterControl is unavailable because too few"},
     {"leader", "ui-down", "<p>The leader's web interface does not respond.</p>"},
     {"unknown", "refused", "<p>The controllers are electing a new leader. "},
 };
@@ -477,8 +546,23 @@ TEST(no_leader_page_of_dead_controllers)
 	for (size_t i = 0; i < 2; i++)
 		reported_unknown(i, "unknown", "refused");
 	reported_silence(2, "no answer in time");
-	no_leader_has("<p>No controller says that it is the leader.</p>");
+	no_leader_has(
+	    "<p>ClusterControl is unavailable because too few of its servers");
 	no_leader_has("The node does not answer.");
+}
+
+TEST(no_leader_page_of_two_nodes_that_are_off)
+{
+	reported_answer(0, false, true, ",\"claim\":\"follower\"");
+	reported_silence(1, "no answer");
+	reported_silence(2, "no answer");
+	no_leader_has(
+	    "<p>ClusterControl is unavailable because too few of its servers");
+	page_has(VIEW_AWAITS_LEADER);
+	page_lacks("follows another");
+	page_lacks(" data ");
+	overview_has(VIEW_AWAITS_LEADER);
+	page_lacks("follows another");
 }
 
 TEST(no_leader_page_when_there_is_one)

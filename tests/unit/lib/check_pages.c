@@ -84,7 +84,7 @@ TEST(overview)
 	get = query_until("GET /overview HTTP/1.0\r\n\r\n", "<dd>cc1 is the leader");
 	ck_assert_ptr_nonnull(strstr(get, "\r\nContent-Security-Policy: " HTML_POLICY));
 	ck_assert_ptr_nonnull(
-	    strstr(get, "<meta http-equiv=\"refresh\" content=\"5\">"));
+	    strstr(get, "<meta http-equiv=\"refresh\" content=\"5; url=/\">"));
 	ck_assert_ptr_nonnull(strstr(get, "None of the responding nodes measures"));
 	head = strstr(get, "\r\n\r\n") + 4;
 	ck_assert_uint_eq(
@@ -165,7 +165,7 @@ TEST(silent_node_delays_no_page)
 	served.config->cluster.deadline = SERVED_SHORT_MS;
 	start(2);
 	served_expect(served_query("GET /overview HTTP/1.0\r\n\r\n"), "HTTP/1.1 200 ",
-	    "<meta http-equiv=\"refresh\" content=\"1\">");
+	    "<meta http-equiv=\"refresh\" content=\"1; url=/\">");
 	while (!known) {
 		char *answer = served_query("GET /overview HTTP/1.0\r\n\r\n");
 

@@ -152,15 +152,19 @@ TEST(unanswered_queries_are_counted_and_closed)
 TEST_EACH(the_drain_of_another_node_is_remembered_until_its_end, 2)
 {
 	bool has_ended = _i;
-	AUTO_FREE char *drained = format_string("follower\r\n" HEADER_DRAINED ": %lld",
-	    (long long)time(NULL) + (has_ended ? -3600 : 3600));
-	json_auto_t *names = NULL;
+	AUTO_FREE char *drained =
+	    format_string("follower\r\n" HEADER_DRAINED ": %lld\r\n" HEADER_DRAIN
+			  ": {\"author\":\"ann\",\"reason\":\"disk\"}",
+		(long long)time(NULL) + (has_ended ? -3600 : 3600));
+	json_auto_t *drains = NULL;
 
 	watch_cc1_from_cc2();
 	ck_assert(ask(drained));
 	ck_assert(!ask(drained));
-	names = leadership_list_drained(&leadership);
-	ck_assert_uint_eq(json_array_size(names), !has_ended);
+	drains = leadership_find_drains(&leadership);
+	ck_assert_uint_eq(json_object_size(drains), !has_ended);
+	ck_assert(has_ended || member_is(drains, "cc1.author", "ann"));
+	ck_assert(has_ended || member_is(drains, "cc1.reason", "disk"));
 }
 
 TEST(a_silence_moves_with_its_node)

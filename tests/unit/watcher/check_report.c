@@ -23,7 +23,9 @@
 	"\",\"state\":\"" state                                                        \
 	"\",\"since_ms\":42000,\"sessions\":3,\"recent\":3,\"reason\":\"" reason "\"}"
 
-#define WATCH     "{\"kind\":\"watch\",\"severity\":\"warning\",\"text\":"
+#define WATCH "{\"kind\":\"watch\",\"severity\":\"warning\",\"text\":"
+#define REPAIR                                                                         \
+	",\"remedy\":\"repair what the message names; \\\"journalctl -u cmonha-ui-watch\\\" shows when it began\"}"
 #define NO_LEADER "\"leader\":{\"name\":null,\"since\":null,\"before\":null},"
 
 static struct watched now;
@@ -91,7 +93,8 @@ TEST(all)
 		"/200") "]},"
 			"\"installed\":{\"haproxy\":\"2.6.13\",\"keepalived\":null}," NO_LEADER
 			"\"drained_peers\":[],\"notes\":[],\"problems\":[" WATCH
-			"\"interface eth1 was recreated, and keepalived has to be restarted\"}]}");
+			"\"interface eth1 was recreated, and keepalived has to be restarted\"" REPAIR
+			"]}");
 }
 
 TEST(nothing_is_known)
@@ -140,8 +143,8 @@ TEST(problems)
 	    "\"drained_peers\":[],\"notes\":[],\"problems\":[" WATCH
 	    "\"HAProxy does not answer\","
 	    "\"remedy\":\"see \\\"journalctl -u cmonha-ui-haproxy\\\"\"}," WATCH
-	    "\"this node does not have its address 10.0.0.101\"}," WATCH
-	    "\"there is no interface eth1\"}]}");
+	    "\"this node does not have its address 10.0.0.101\"" REPAIR "," WATCH
+	    "\"there is no interface eth1\"" REPAIR "]}");
 }
 
 TEST(refusals_are_noted)
