@@ -25,6 +25,14 @@ eventually "cc2 leads" host lead cc2
 eventually "users are served" works $VIP
 eventually "API clients reach the leader at the port that they know" api_client_reaches CmonControllerLeader
 
+example conf/man/cmonha-ui-tasks.7.md 'API clients' user_name
+mv example login.json
+host exec cc1 openssl x509 -in /etc/cmonha-ui/certificate.pem >ca.pem
+example conf/man/cmonha-ui-tasks.7.md 'API clients' curl
+types 0 client '. ./example'
+is "the manual's curl logs in and gets the clusters" jq -es 'map(.request_status) == ["Ok", "Ok"]' out
+is "only its owner can read the session" test "$(stat -c %a cookies)" = 600
+
 types 0 cc1 'cmonha-ui report --output report.tar && tar -xf report.tar --strip-components=1'
 is "the report has the ping of the node's own controller" grep 'role follower' pings/own-*-9500-controller.txt
 is "and that of the leader" grep 'role leader' pings/cc2-*-9500-controller.txt

@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # the variables are those of tests/cli/one
 # The tasks of cmonha-ui-tasks(7) that involve ClusterControl itself, in the manual's order: a node's reboot, ClusterControl's
-# upgrade, the replacement of a dead node, and leaving and joining CMON HA. LAB_CCMGR=FILE runs them with the real web UI server.
+# upgrade, the replacement of a dead node, leaving and joining CMON HA, and a separate proxy.
+# LAB_CCMGR=FILE runs them with the real web UI server.
 # shellcheck source=../functions.sh
 . "$repository/tests/hosts/functions.sh"
 
@@ -106,9 +107,28 @@ all_work cc1 cc2
 
 # Add a node: its controller comes last, and may lead at once.
 put cc1 "$CONF" <three.conf
+exits 0 cc1 cmonha-ui apply --cluster --dry-run
 exits 0 cc1 cmonha-ui apply --cluster
 eventually "a user can work while the new controller is stopped" works_at cc1
 exits 0 cc3 systemctl start cmon
 eventually "cc3 becomes the leader" host lead cc3
 all_work cc1 cc2 cc3
 exits 0 cc1 cmonha-ui verify
+
+# Add or remove a separate proxy. Its host has no web UI, and its controller is never started.
+host up cc4
+example "$TASKS" 'Add or remove a separate proxy' roles
+cat three.conf example | put cc1 "$CONF"
+exits 0 cc1 cmonha-ui apply --cluster --dry-run
+exits 0 cc1 cmonha-ui apply --cluster
+eventually "verify passes with the separate proxy" host exec cc1 cmonha-ui verify
+sed '/^\[node cc/a roles = controller' three.conf | cat - example | put cc1 "$CONF"
+exits 0 cc1 cmonha-ui apply --cluster
+eventually "the separate proxy has the virtual IP" holds cc4
+for node in $NODES; do eventually "a user can work at $node through the separate proxy" works_at "$node"; done
+cat three.conf example | put cc1 "$CONF"
+exits 0 cc1 cmonha-ui apply --cluster
+exits 0 cc4 cmonha-ui remove
+put cc1 "$CONF" <three.conf
+exits 0 cc1 cmonha-ui apply --cluster
+all_work cc1 cc2 cc3

@@ -135,6 +135,15 @@ next_step "$(grep -oE 'cc[123] (has )?applied' out | tail -n 1 | cut -c1-3)" 'cm
 recovers
 exits 0 cc3 grep -q '^preempt = yes' $CONF
 
+example $MANUAL 'The address moves during snapshots of virtual machines' 1
+sed 1d example >settings
+types 0 cc1 "sed -i -E -e '/^(advert_interval|lost_adverts) /d' -e '/^\[cluster\]/r settings' $CONF && cmonha-ui apply --cluster"
+recovers
+exits 0 cc3 grep -qx 'lost_adverts = 5' $CONF
+
+example $MANUAL 'Another proxy has served this page until now' 1
+is "HAProxy has the error that the manual quotes" host exec cc1 grep -qF "$(paste -sd ' ' example)" /etc/cmonha-ui/haproxy.cfg
+
 is "an expired certificate is issued" "$repository/tests/lab/issue-certificate" expired yesterday
 for node in $NODES; do cat expired.key expired.crt | put "$node" $SERVED; done
 for node in $NODES; do exits 0 "$node" sh -c "chmod 600 $SERVED && cmonha-ui apply --force"; done

@@ -54,7 +54,7 @@ adverts_from_off_link() {
 # The rules of the manual page, loaded as they are there: forged advertisements end in the kernel, those of the peers do not.
 rules_of_the_manual() {
 	local node result=0
-	example_in conf/man/cmonha-ui-network.7.md '' cmonha_vrrp >"$LAB_RUN/vrrp.nft"
+	example_in conf/man/cmonha-ui-security.7.md '' cmonha_vrrp >"$LAB_RUN/vrrp.nft"
 	not_on_the_first
 	for node in "${NODES[@]}"; do ip netns exec "$LAB_NS$node" nft -f "$LAB_RUN/vrrp.nft"; done
 	(adverts_of_a_stranger && adverts_from_off_link && both_counted "$(holder)") || result=1
@@ -156,7 +156,7 @@ vip_is_here() { vip_holders | grep -qx "$1"; }
 
 t_run "advertisements of a host that is no peer do not take the virtual IP away" adverts_of_a_stranger
 t_run "advertisements in a peer's name from off the link do not take it away" adverts_from_off_link
-t_run "nftables rules of cmonha-ui-network(7) drop both in the kernel, and nothing of a peer" rules_of_the_manual
+t_run "nftables rules of cmonha-ui-security(7) drop both in the kernel, and nothing of a peer" rules_of_the_manual
 t_run "as many advertisements as lost_adverts may be lost in a row, and not one more" lost_in_a_row
 t_run "the active node is paused for 2 s: nothing moves" short_pause
 t_run "the active node is paused for 4 s: another one takes over, and one of them stays" long_pause

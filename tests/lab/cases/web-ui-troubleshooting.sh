@@ -81,6 +81,8 @@ partition() {
 	wait_until 10 has_two_holders || wrong "the holders are: $(vip_holders | xargs)"
 	tells "$alone" 'cmonha-ui status --cluster' "^warning: $(other "$alone"): "
 	tells "$alone" 'cmonha-ui drain --force' "$alone is drained"
+	manual_run "$alone" 'What is logged' journalctl
+	said '^[0-9-]{10}T[0-9:]{8}.* cmonha-ui\[[0-9]+\]: \{"kind":"drain"'
 	wait_until 10 holder_is_not "$alone" || wrong "the holders are: $(vip_holders | xargs)"
 	shows "$(leader)"
 	"$LAB" heal >/dev/null

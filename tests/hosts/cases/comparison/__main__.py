@@ -132,7 +132,7 @@ def compare_losses(ways: list[Way], pem: str) -> None:
         print(f"ok - {missing.name} repeats no job # SKIP it is not installed")
     with concurrent.futures.ThreadPoolExecutor(len(clients)) as pool:
         def judge(way: Way, name: str, fault: losses.Fault, direct: dict[losses.Client, int]) -> None:
-            # HAProxy cannot replace a reply that follows the controller's interim one: see "Expect" in the manual.
+            # HAProxy cannot replace a reply that follows the controller's interim one: see "Expect" in differences.py.
             tried = [each for each in clients
                      if not (each is losses.EXPECTING and fault is losses.break_off and "leader" in way.stages)]
             await_way(way)

@@ -8,11 +8,13 @@ cmonha-ui-network(7), or below. The manual has what a user can act on. These are
 * **Redirects**: A browser's read that would get status 502 is not redirected if it carries credentials, or if the
   leader port has already sent it twice.
 * **Write requests**: Each gets a new connection to the web UI and to the controller. A reply below 32 kB is held back
-  until it is complete.
+  until it is complete. The web UI closes the connection after reading 256 kB of a request that it refuses, so the
+  refusal of a larger request can get lost. The client is then told that the outcome is unknown.
 * **The server name**: The TLS handshake with the web server carries the host name that the user has asked for. A ccmgr
   that has its own certificate from Let's Encrypt gets the name in that certificate instead.
 * **Expect**: CMON may need this header for a body above 1 kB, so the controller gets it from that size on. Above 60 kB
-  it is left out, because HAProxy before 3.3 would then often cut off the reply.
+  it is left out, because HAProxy before 3.3 would then often cut off the reply. In rare cases it does so below that
+  size too, and the client gets an incomplete reply without an error. HAProxy answers the client's header itself.
 * **Compression**: The leader port has to read CMON's status in the reply. So it removes Accept-Encoding, and holds back
   the first 60 kB of a reply, unless the content type is that of a stream.
 * **Logins**: The leader port closes the connection after the response to a login, because ccmgr never uses that
