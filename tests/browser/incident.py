@@ -4,11 +4,13 @@
 It runs in the client's network, and reports in TAP. With DIRECTORY it saves pictures of the pages there.
 """
 
+import json
 import pathlib
 import subprocess
 import sys
 import time
 import traceback
+from typing import Any
 
 import checks
 from webdriver import Browser, wait_until
@@ -21,6 +23,10 @@ REASON = "https://tickets.example.com/" + "x" * 160
 
 def on(node: str, command: str) -> None:
     subprocess.run(["host", "exec", node, "sh", "-ec", command], check=True, stdout=subprocess.DEVNULL)
+
+
+def report(node: str) -> Any:
+    return json.loads(subprocess.check_output(["host", "exec", node, "curl", "-s", "http://127.0.0.1:9201/status"]))
 
 
 def save(browser: Browser, name: str) -> None:
@@ -76,7 +82,9 @@ def a_drained_node_that_is_off_keeps_its_reason(browser: Browser) -> None:
 
 def a_node_that_stays_down_leaves_time_for_the_keyboard(browser: Browser) -> None:
     browser.open(f"{PAGE}/")
-    wait_until("all nodes answer", lambda: checks.has(browser, "3 of 3") and not checks.has(browser, "cc3 is"))
+    wait_until("all nodes answer", lambda: checks.has(browser, "3 of 3"))
+    for node in ("cc1", "cc2"):
+        wait_until(f"{node} has forgotten the drain", lambda: not report(node)["drained_peers"])
     on("cc3", "ip link set eth1 down")
     wait_until("the consequence", lambda: checks.has(browser, "one more failure would end the service"))
     save(browser, "one-off")

@@ -1,6 +1,6 @@
 /*
  * The variables that templates can use: the cluster as one node sees it. Documented for
- * administrators in cmonha-ui-templates(5).
+ * administrators in conf/template-variables.md.
  */
 #ifndef CMONHA_PLAN_VARIABLES_H
 #define CMONHA_PLAN_VARIABLES_H
