@@ -69,7 +69,7 @@ int64_t time_range_known_until(const struct time_range *range);
 /*
  * Computes the figures of the range. Returns {since_ms, until_ms, unknown_ms, percent,
  * outages, outage_ms, planned_ms, longest_ms, known_since_ms, overflowed_days} for
- * json_decref(), as cmonha-ui-monitoring(7) documents it.
+ * json_decref(), as status.schema.json documents it.
  */
 json_t *availability_make(const struct time_range *range);
 

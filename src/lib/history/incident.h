@@ -81,7 +81,7 @@ struct incident {
 
 /*
  * Returns {began_ms, waited_ms, outage_began_ms, planned, cause, leader, virtual_ip,
- * whole_ms, ongoing, text} for json_decref(), as cmonha-ui-monitoring(7) documents it.
+ * whole_ms, ongoing, text} for json_decref(), as status.schema.json documents it.
  * `text` is the line shown above. `names` translates the slots into the nodes' names.
  */
 json_t *incident_describe(const struct incident *incident, const struct names *names);

@@ -1,7 +1,7 @@
 /*
  * The events that this node has seen are stored as JSON objects, one on each line, in
  * files that outlast reboots and that everybody may read. history/timeline.h merges
- * those of all nodes, and cmonha-ui-monitoring(7) documents their fields.
+ * those of all nodes, and status.schema.json documents their fields.
  *
  * There are three logs on the disk, so that each has one writer at a time, and so that
  * a flapping network cannot push out what administrators have done. They have only the

@@ -64,7 +64,7 @@ json_t *cluster_state_leadership(const struct cluster_state *state);
 
 /*
  * Returns {served, since_ms, cause, text, url} for json_decref(), as
- * cmonha-ui-monitoring(7) documents it.
+ * status.schema.json documents it.
  */
 json_t *cluster_state_service(const struct cluster_state *state);
 

@@ -12,7 +12,7 @@
 #include "overview/cluster_state.h"
 
 /*
- * A new object, for json_decref(), as documented in cmonha-ui-monitoring(7):
+ * A new object, for json_decref(), as documented in status.schema.json:
  *
  *	nodes     [{name, address, fault, drain, status}]; fault or status is null, and
  *	          only a drained node has the drain

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154 # the variables are those of tests/cli/one
 # The example under "STATUS AS JSON" in cmonha-ui-monitoring(7) is what its command prints while cc3 is down.
+# The JSON of each command fits the schema.
 # shellcheck source=../functions.sh
 . "$repository/tests/hosts/functions.sh"
 # shellcheck source=../setups.sh
@@ -23,3 +24,19 @@ steady <example >expected
 example $MANUAL 'An example' 'status --cluster --json'
 prints_example() { host exec cc1 sh -c "$(cat example)" | steady | diff expected -; }
 eventually "the command prints the manual's example" prints_example
+
+# fits DEFINITION COMMAND: the command's JSON is as that definition of the schema says.
+fits() {
+	jq --arg name "$1" '{"$defs": ."$defs", "$ref": "#/$defs/\($name)"}' "$repository/conf/status.schema.json" >schema.json
+	host exec cc1 sh -c "cmonha-ui $2 --json" >document.json
+	"$repository/tests/validate" schema.json document.json
+	case $? in
+	0) ok "$2 is as the schema says" ;;
+	77) skip "$2 against the schema: python3-jsonschema 4 is not installed" ;;
+	*) fail "$2 is as the schema says" ;;
+	esac
+}
+fits status_cluster 'status --cluster'
+fits status_node status
+fits verify verify
+fits history history
