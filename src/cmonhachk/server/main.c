@@ -1,6 +1,9 @@
 /*
  * cmonhachk: reports whether this node's controller is the leader. The kind of
- * descriptor 0 decides how it is queried; cmonhachk(8) documents that.
+ * descriptor 0 decides how it is queried. With a listening socket it keeps running
+ * until its configuration, its program or a library changes, and the next request then
+ * starts it again. With a connection it answers one request. Otherwise it prints its
+ * result once.
  */
 #include <sys/socket.h>
 #include <sysexits.h>

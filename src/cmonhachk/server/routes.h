@@ -1,6 +1,27 @@
 /*
  * The table of the check's URL paths. Each row says what the response needs, when its
- * status is 200, and which function makes its body. cmonhachk(8) documents the paths.
+ * status is 200, and which function makes its body. cmonhachk(8) documents the paths
+ * for load balancers and for monitoring. These are the others:
+ *
+ *  /history          This node's latest events, in `events`. With ?since=MILLISECONDS
+ *                    it has those of all nodes, unsorted, in pages of less than 1 MiB.
+ *                    The next page begins at `next_ms`. The parameter `days` adds a
+ *                    checksum of each day's records.
+ *  /measurements     The `spans` of all nodes (history/span.h), in such pages. The last
+ *                    page also has the span that is still being measured, `current`.
+ *  /witness          This node's state, for the nodes that test the virtual IP.
+ *  /ports            Whether this node reaches the ports of the others, as a list of
+ *                    {node, port, error, round_trip_ms}.
+ *  /overview/still   The cluster page without its refresh. Both forms of that page take
+ *                    ?period=hour, day, week or month.
+ *  /no-leader        The page that users get while no node can serve them.
+ *
+ * /ports and the pages do not wait for a slow node, so their data about it can be 10 s
+ * old. The formats of /measurements, /witness and `days` may change between versions.
+ *
+ * With "http-check send-state", HAProxy says whether it has marked the node down. The
+ * rows with WAIT_CHECK then hold the response back, at most for `deadline`, so that
+ * HAProxy learns of a new leader without waiting for its next check.
  */
 #ifndef CMONHA_SERVER_ROUTES_H
 #define CMONHA_SERVER_ROUTES_H
