@@ -19,7 +19,7 @@ void status_lines_free(struct status_lines *lines);
 
 /*
  * Returns a new object, which the caller frees with json_decref(). Its members are
- * listed under STATUS AS JSON in cmonha-ui-monitoring(7). Those about the cluster are
+ * described in conf/status.schema.json. Those about the cluster are
  * absent whenever `leader` is.
  *
  * `found` holds the cluster file's name and the problems found so far, and is freed.

@@ -1,6 +1,6 @@
 /*
  * Reports each change of this node to syslog, as one line of JSON with the tag
- * cmonha-ui. "What is logged" in cmonha-ui-network(7) documents the members.
+ * cmonha-ui. "What is logged" in cmonha-ui-security(7) documents the members.
  *
  * The node's history has most changes too, but it is no audit trail: it cuts long
  * texts, root can edit it, and a purge deletes it. From syslog, a site forwards the

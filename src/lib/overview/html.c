@@ -151,8 +151,9 @@ html_add(struct text *page, const char *part, json_t *variables)
 void
 html_begin(struct text *page, const char *title, int refresh, const char *url)
 {
-	html_add(
-	    page, head, json_pack("{s:s, s:i, s:s}", "title", title, "refresh", refresh, "url", url));
+	html_add(page, head,
+	    json_pack(
+		"{s:s, s:i, s:s}", "title", title, "refresh", refresh, "url", url));
 }
 
 void

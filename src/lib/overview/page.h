@@ -27,7 +27,8 @@ struct page_view {
 /* Returns the local URL of the cluster page, as cluster-page.cfg routes it. */
 const char *
 page_url(bool is_paused, const struct period *period, char buffer[static PAGE_URL_MAX]);
-#define PAGE_URL(is_paused, period) page_url(is_paused, period, (char[PAGE_URL_MAX]){""})
+#define PAGE_URL(is_paused, period)                                                    \
+	page_url(is_paused, period, (char[PAGE_URL_MAX]){""})
 
 /* Appends a page. `judged` is as by judgement.h; NULL: not known yet. */
 typedef void page_maker(struct text *page, const struct cluster *cluster,

@@ -58,8 +58,8 @@ bool view_has_any_server(const json_t *status, const struct cluster *cluster);
 json_t *view_make_row(const json_t *status);
 
 /*
- * Whether its controller calls itself a follower although the judgement knows no leader.
- * The following sentence then takes the place of the node's own explanation.
+ * Whether its controller calls itself a follower although the judgement knows no
+ * leader. The following sentence then takes the place of the node's own explanation.
  */
 bool view_awaits_leader(const json_t *status, const json_t *judged);
 #define VIEW_AWAITS_LEADER "Its controller is running, and waits for a leader."

@@ -143,14 +143,18 @@ static void
 add_drains(json_t *all, const struct leadership *leadership)
 {
 	json_auto_t *drains = leadership_find_drains(leadership);
+	json_auto_t *details = json_array();
 	json_t *names = json_array(), *drain;
 	const char *name;
 
-	json_object_foreach (drains, name, drain)
+	json_object_foreach (drains, name, drain) {
 		json_array_append_new(names, json_string(name));
+		json_array_append_new(
+		    details, json_pack("{s:s, s:O}", "name", name, "drain", drain));
+	}
 	json_object_set_new(all, "drained_peers", names);
-	if (json_object_size(drains))
-		json_object_set(all, "peer_drains", drains);
+	if (json_array_size(details))
+		json_object_set(all, "peer_drains", details);
 }
 
 static void

@@ -239,7 +239,7 @@ TEST(a_drained_node_that_is_off_stays_drained)
 	reported_all_is_well();
 	reported_silence(2, "no answer");
 	reports(1,
-	    "'drained_peers':['cc3'],'peer_drains':{'cc3':{'author':'ann','reason':'new disk','until':1796025600}}");
+	    "'drained_peers':['cc3'],'peer_drains':[{'name':'cc3','drain':{'author':'ann','reason':'new disk','until':1796025600}}]");
 	overview_has(
 	    "<dt>cc3 is</dt><dd>drained<small>by ann until 2026-11-30 08:00:00 UTC: new disk");
 	page_has("<li class=\"note\">cc3: is drained, and does not answer</li>");

@@ -1,5 +1,6 @@
 /*
- * The reader of the login service. tests/hosts/cases/login.sh runs the service behind HAProxy.
+ * The reader of the login service. tests/hosts/cases/login.sh runs the service behind
+ * HAProxy.
  */
 #include "login/login_request.h"
 #include "unit.h"

@@ -1,7 +1,7 @@
 /*
  * When a request path counts as broken. The test plays HAProxy at the port of one
- * forward, and advances the seconds itself. tests/hosts/cases/request-paths.sh uses the real
- * HAProxy.
+ * forward, and advances the seconds itself. tests/hosts/cases/request-paths.sh uses the
+ * real HAProxy.
  */
 #include "probes/prober.h"
 
