@@ -21,7 +21,7 @@ struct change {
 	struct plan_file served;      /* the previous SERVED_CERTIFICATE */
 	struct plan_file lineage;     /* the previous lineage file */
 	struct plan_file rolled_back; /* the previous ROLLED_BACK_FILE */
-	bool was_applied, was_pending;
+	bool was_applied, was_pending, had_services_line;
 	bool is_rollback;         /* of `rollback --cluster` */
 	struct context *previous; /* the plan that was in force; NULL if unknown */
 };

@@ -50,7 +50,10 @@ is "its next read passes" browser 200 /proxy/auth/check
 is_not "that read needs no renewal" grep cmonha-step head
 
 label="the rate limit"
-host exec client curl -sk -m 60 -o /dev/null -w '%{http_code}\n' "$SITE/node.txt?[1-700]" >statuses
+# A busy machine does not serve 300 requests in 10 s.
+exits 0 cc1 sed -i 's/ gt 300$/ gt 5/' $OWN/haproxy-rules.cfg
+applies
+host exec client curl -sk -m 60 -o /dev/null -w '%{http_code}\n' "$SITE/node.txt?[1-30]" >statuses
 is "some requests get status 429" grep -qx 429 statuses
 eventually "the refusal is logged" has_logged 'status=429 .* cause=site-rule '
 exits 0 cc1 cmonha-ui report --output "$here/report.tar"

@@ -23,7 +23,7 @@ for node in $all; do
 done
 eventually "cc1 becomes the leader" host lead cc1
 exits 69 cc1 cmonha-ui history
-says out "only cc2 has seen are missing: no answer on 10.0.0.102:9201: down, firewalled or not installed"
+says out "only cc2 has seen are missing: no answer on 10.0.0.102:9201: stopped, firewalled or not installed"
 for node in $all; do exits 0 "$node" env SUDO_USER=alice cmonha-ui apply; done
 says out "applied generation 1: first apply"
 eventually "cc1 serves" is_ready cc1 master
