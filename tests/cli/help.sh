@@ -80,7 +80,7 @@ expect 64 init --vip 10.0.0.200 --node cc1=10.0.0.101 --config new.conf --set ch
 says err 'did you mean ui.follow?'
 expect 64 --config good.conf check
 
-# The manual pages know every command, every key and every variable of the templates.
+# The manuals know every command, every key and every variable of the templates.
 if [ -e "$repository/conf/man/cmonha-ui.8.md" ]; then
 	label="cmonha-ui.8"
 	for name in $commands; do
@@ -94,7 +94,7 @@ if [ -e "$repository/conf/man/cmonha-ui.conf.5.md" ]; then
 	sed -n 's/{{[#^]\{0,1\}\([a-z_0-9]*\)}}/\n<\1>\n/gp' "$repository"/build/templates/* |
 		sed -n 's/^<\(.*\)>$/\1/p' | sort -u >variables
 	while read -r word; do
-		is "it documents $word" grep -qE "\b$word\b" "$repository"/conf/man/*.5.md
+		is "it documents $word" grep -qE "\b$word\b" "$repository"/conf/man/*.5.md "$repository/conf/template-variables.md"
 	done <<END
 $(cat keys variables)
 END

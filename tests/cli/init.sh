@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # init: writes a cluster file that check accepts, or nothing.
+# Needs: network
 
 set -- --vip 10.0.0.200/24 --node cc1=10.0.0.101 --node cc2=10.0.0.102 --node cc3=10.0.0.103
 expect 0 init "$@" --config new/made/cluster.conf

@@ -110,13 +110,11 @@ eventually "the leader's web UI serves the users again" is_served
 # The controller of cc3 leads, but its health check is gone.
 exits 0 cc3 cmonha-ui remove
 eventually "cc3 leads" host lead cc3
-eventually "the silent node is suspected" shows cc1 'status --cluster' '^critical: .* does not answer: on cc3, '
-cp screen suspicion
+eventually "the silent node is suspected" shows cc1 'status --cluster' '^critical: .* does not answer: check whether cc3 is running, .* stop its controller'
 eventually "a sound node ends with the outage" shows cc1 status '^status: OK (this node works, but users are NOT served)$'
 is "it also begins with it" expr "$(cat screen)" : 'users: NOT served'
 exits 0 cc1 cmonha-ui status
-cp suspicion screen
-types 0 cc3 "$(advice 2)"
+types 0 cc3 'systemctl stop cmon'
 eventually "another leader serves the users" is_served
 types 0 cc3 'systemctl start cmon'
 # The client learns of the recovery before the watchers report it. Until then, status rightly begins with the outage.
