@@ -1,6 +1,5 @@
 #include "apply/validation.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -36,9 +35,8 @@ rename_places(const struct plan_file *file, const char *path, const char *output
 
 	while ((found = strstr(output, wanted))) {
 		const char *number = found + strlen(wanted);
-		char *end = NULL;
-		int line =
-		    isdigit((unsigned char)*number) ? (int)strtol(number, &end, 10) : 0;
+		size_t digits = strspn(number, "0123456789");
+		int line = digits ? (int)strtol(number, NULL, 10) : 0;
 		const struct fragment *fragment = fragment_at(&file->content, &line);
 
 		text_add_bytes(renamed, output, (size_t)(found - output));
@@ -47,7 +45,7 @@ rename_places(const struct plan_file *file, const char *path, const char *output
 			    renamed, TEMPLATES_OWN "/%s:%d", fragment->name, line);
 		else
 			text_addf(renamed, "%s:", file->name);
-		output = fragment ? end : number;
+		output = fragment ? number + digits : number;
 	}
 	text_addf(renamed, "%s", output);
 }
@@ -251,8 +249,8 @@ validation_run(const struct machine *machine, const char *directory,
 		if (!streq(file->target, HAPROXY_CFG) &&
 		    !managed_file_differs(plan_find(installed, file->name), file))
 			continue;
-		test.passwords = passwords =
-		    generation_find_inserted(machine, plan, file);
+		passwords = generation_find_inserted(machine, plan, file);
+		test.passwords = passwords;
 		if (streq(file->validator[0], "haproxy"))
 			result |= validate_haproxy(directory, plan, test);
 		else if (!streq(file->name, "address.nft") || can_test_table(plan))
