@@ -22,7 +22,7 @@ healthy() {
 	prints 'packets 0 ' client nft list table ip zones || wrong "a node has sent VRRP"
 }
 
-shows_no_leader_page() { browser "$SITE/" | grep -q 'No majority'; }
+shows_no_leader_page() { browser "$SITE/" | grep -q 'too few of its servers are running'; }
 stay_in() { for _ in 1 2 3 4 5 6 7 8; do checks_are '200 200 200' && sleep 1 || return; done; }
 
 shared_fault() {
