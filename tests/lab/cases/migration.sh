@@ -74,7 +74,7 @@ old_services_are_restarted() {
 	wait_until 30 advises_masking || wrong "no remedy names the old services: $(node_exec cc1 cmonha-ui status --cluster)"
 	remedy=$(node_exec cc1 cmonha-ui status --cluster | sed -n 's/^critical: [^"]*"\([^"]*\)".*/\1/p' | head -n 1)
 	node_exits 0 "$standby" sh -ec "$remedy"
-	wait_until 30 quietly node_exec cc1 cmonha-ui status --cluster || wrong "the remedy does not help: $(node_exec cc1 cmonha-ui status --cluster)"
+	wait_until 30 node_exec cc1 cmonha-ui status --cluster || wrong "the remedy does not help: $(node_exec cc1 cmonha-ui status --cluster)"
 	on_all by_the_manual 'systemctl mask'
 	node_exits 0 cc1 cmonha-ui apply --cluster
 	gets 200 "https://$LAB_VIP/"
