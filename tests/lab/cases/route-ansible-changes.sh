@@ -159,6 +159,17 @@ two_clusters() {
 	grep -q 'hosts (1)' "$ANSIBLE/log" || wrong "the patch playbook takes other hosts: $(cat "$ANSIBLE/log")"
 }
 
+has_header() { browser -I "https://$LAB_VIP/" | grep -qi '^x-site: ours'; }
+fragment_comes_and_goes() {
+	right_change '.cmonha_ui_haproxy_rules = "http-after-response set-header X-Site ours\n"' 'fragments = yes'
+	wait_until 5 has_header || wrong "the fragment has no effect"
+	right_change 'del(.cmonha_ui_haproxy_rules)' 'fragments = yes'
+	has_header || wrong "the fragment has gone with its variable"
+	right_change '.cmonha_ui_haproxy_rules = ""' 'fragments = yes'
+	on_all node_exec test ! -e /etc/cmonha-ui/templates/haproxy-rules.cfg || wrong "a node keeps the fragment"
+	! has_header || wrong "HAProxy keeps the fragment"
+}
+
 t_change() { [[ ! $1 =~ ${CHANGES:-.} ]] || t_run "$@"; }
 
 t_run "the role sets up three nodes" prepared
@@ -167,6 +178,7 @@ t_change "an expired certificate at the end of a batch stops the next batch" exp
 t_change "a cluster that is down gets its repair" cluster_is_down
 t_change "a controller that was stopped before does not stop a change" controller_is_stopped
 t_change "a play repairs ccmgr.yaml, and starts no service that was stopped" repairs_only_what_differs
+t_change "a fragment arrives, stays without its variable, and goes with an empty one" fragment_comes_and_goes
 t_change "right: another virtual IP" right_change ".cmonha_ui_vip = \"$SECOND_VIP\"" "vip = $SECOND_VIP" "$SECOND_VIP"
 t_change "right: a second virtual IP" right_change ".cmonha_ui_vip = [\"$SECOND_VIP\", \"$LAB_VIP\"]" "vip = $SECOND_VIP, $LAB_VIP"
 t_change "right: no virtual IP" right_change '.cmonha_ui_vip = "none"' 'vip = none' "$(node_address cc2):81"
