@@ -191,18 +191,19 @@ validate_haproxy(const char *directory, const struct plan *plan, struct test tes
 	const char *copy = PATH("%s.test", path),
 		   *users = BELOW(directory, "/users.cfg");
 	bool names_staged_page = strstr(text_string(&file->content), IN_FORCE);
+	bool customized = is_customized(plan, file);
 	AUTO(text) content = {0};
 	int result;
 
 	if (streq(file->target, HAPROXY_CFG) && plan_find(plan, "users.cfg")->wanted)
 		test.users = users;
-	if (!names_staged_page && !is_customized(plan, file))
+	if (!names_staged_page && !customized)
 		return validate(&test, path);
 	if (read_staged(directory, plan, path, &content) < 0 ||
 	    file_replace(copy, &content, 0600) < 0)
 		return -1;
 	result = validate(&test, copy);
-	if (result == 0 && is_customized(plan, file))
+	if (result == 0 && customized)
 		report_complaints(&test, copy, &content);
 	file_remove(copy);
 	return result;
