@@ -53,7 +53,8 @@ installation() {
 	open_port_81 client
 	! node_exec client curl -sk -m 2 -o /dev/null "$SITE:81/" || wrong "port 81 is open without a rule"
 	on_all open_port_81
-	shows cc2 "$SITE:81" --location
+	# Port 81 redirects the write requests of a browser, and refuses those of curl.
+	shows cc2 "$SITE:81" --location --user-agent Mozilla/5.0
 	all_well
 }
 
