@@ -21,6 +21,7 @@ enum vrrp_echo { VRRP_ECHO_REQUEST, VRRP_ECHO_REPLY };
 struct vrrp_packet {
 	struct address sender;
 	struct address destination; /* AF_UNSPEC in IPv6 */
+	unsigned interface;         /* the index of the one at which it has arrived */
 	unsigned char bytes[1500];  /* without the IP header */
 	size_t length;              /* 0 if a router has forwarded it */
 };

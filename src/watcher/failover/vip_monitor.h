@@ -79,6 +79,11 @@ struct vip_monitor {
 	 */
 	struct address garbling_peer;
 	clock_ms_t garbled_until;
+	/*
+	 * The time until which it is reported that advertisements arrive at another
+	 * interface than keepalived's.
+	 */
+	clock_ms_t misdirected_until;
 };
 
 /* The initial value of a struct vip_monitor. */

@@ -1,6 +1,7 @@
 /* A packet that a router has forwarded is received as empty, in both families. */
 #include "vrrp/vrrp_socket.h"
 
+#include <net/if.h>
 #include <netinet/in.h>
 #include <poll.h>
 
@@ -46,6 +47,7 @@ TEST_EACH(only_neighbours_are_heard, COUNT_OF(packets))
 	    poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 5000), 1);
 	ck_assert(vrrp_socket_receive(fd, &packet));
 	ck_assert(address_equal(&packet.sender, &own));
+	ck_assert_uint_eq(packet.interface, if_nametoindex("lo"));
 	ck_assert(
 	    vrrp_packet_is_echo(&packet, VRRP_ECHO_REQUEST) == packets[_i].is_accepted);
 }
