@@ -7,6 +7,7 @@
 #include "base/file.h"
 #include "base/network.h"
 #include "fuzz.h"
+#include "plan/fragments.h"
 #include "plan/template.h"
 #include "plan/variables.h"
 
@@ -45,6 +46,8 @@ render(const struct cluster *cluster, const struct node *node)
 	memcpy(facts.interface, node->interface, sizeof(facts.interface));
 	variables = variables_make(cluster, &facts);
 	json_object_set_new(variables, "digest", json_string("0123456789abcdef"));
+	FOR_EACH_OF (fragment, fragments)
+		json_object_set_new(variables, fragment->variable, json_string(""));
 	for (size_t i = 0; i < template_count; i++)
 		assert(
 		    template_render(&templates[i], variables, &output, &problems) == 0);
